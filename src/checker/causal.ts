@@ -20,8 +20,8 @@ import type { NodeRecord, StepRecord, TraceRecord } from '../schema/trace.js';
 
 export type CausalOrderListener = {
   /**
-   * Called with each record in causal order. `senderLost` means that a message caused the record, and that the sender's
-   * record of this message will never arrive.
+   * Called with each record in causal order. `senderLost` is true if the record is about a received message, and the
+   * sender's record of sending it will never arrive.
    */
   deliver(record: NodeRecord, senderLost: boolean): void;
   /** Called after the first record of an incarnation. */
@@ -57,7 +57,7 @@ type IncarnationRecords = {
    * records.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
-  /** The first and last missing number of the latest gaps. */
+  /** The latest gaps in the sequence numbers, each with its first and last missing number. */
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
   /** Incarnations whose next record waits for a record of this incarnation. */
   blockedIncarnations: IncarnationRecords[];
@@ -108,7 +108,10 @@ export class CausalOrder {
     return oldest;
   }
 
-  /** Returns the node whose lost step led to this record; null if everything before it was reported. */
+  /**
+   * Returns the node whose unreported step causally precedes this record. Returns null if all preceding steps were
+   * reported.
+   */
   nodeOfLostCause(node: NodeId, incarnation: number, sequence: number): NodeId | null {
     const lost = this.#streams.get(streamKey(node, incarnation))?.lostCause ?? null;
     return lost !== null && sequence >= lost.sequence ? lost.node : null;
@@ -230,8 +233,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the node whose lost step may have changed the recovered disk content, or null. A restarted process depends
-   * on steps before the restart only through its disk.
+   * Returns the node whose unreported step may have influenced what this process recovered from its disk, or null. Only
+   * the disk links a restarted process to the steps before its restart.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;

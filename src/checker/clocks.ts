@@ -48,8 +48,8 @@ export class Clocks {
   }
 
   /**
-   * Finds out whether somebody has set the wall clock during the run. That is certain if a message arrives before it
-   * was sent. After that, times prove no order. Only recordings of version 0.1.0 need this check, since they contain
+   * Detects whether the wall clock was changed during the run: it was if a message arrives before it was sent. From
+   * then on, timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they contain
    * only wall-clock times. Steps must be passed in causal order.
    */
   recordStep({ node, incarnation, sequence, atMs, cause }: StepRecord): void {

@@ -17,7 +17,7 @@ import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import type { Workload } from '../paxos/workload.js';
 
-/** The result for a trace that may have ended too early. */
+/** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
 export type ExpectationResult = { readonly state: ExpectationState['state'] | 'unknown'; readonly text: string };
 
 export type ExpectationFold = {
@@ -134,8 +134,8 @@ const hasLiveLearner = (view: ClusterView): boolean =>
 
 const secondsText = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
-// Expectation `learned` of an atomic broadcast: each running learner has every submitted value, as often as it was
-// submitted, and nothing else. All learners have the same order.
+// Expectation `learned` of an atomic broadcast: each running learner has learned each value as many times as it was
+// submitted, and nothing else. All learners have learned the values in the same order.
 
 export function learnedExpectationState(view: ClusterView, elapsedMs: number, withinMs: number): ExpectationState {
   const failed = learnerOutputChecks(view).find(({ name, state }) => state === 'Failed' && name === 'same order');
@@ -176,8 +176,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * The step with which each replica sent its last answer. Until that step is reported, the applied slots of the
-   * replica are unknown.
+   * For each replica, the step in which it sent its last answer. Until the replica has reported that step, we do not
+   * know which slots it has applied.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;
@@ -268,8 +268,8 @@ class LogAnswerTracker {
   }
 
   /**
-   * Whether the replica has not reported the step of its last answer. The client's record of the answer may arrive
-   * first.
+   * Whether the replica has yet to report the step in which it sent its last answer. The client's record of that answer
+   * may arrive before the replica's.
    */
   #isLate(node: NodeId): boolean {
     const [answer, heard] = [this.#answers.get(node), this.#lastRecords.get(node)];

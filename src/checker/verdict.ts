@@ -47,7 +47,7 @@ export type Verdict = {
   readonly unknown: readonly string[];
   /** Whether all reasons in `unknown` are about the time before this dashboard attached to a hand-started cluster. */
   readonly isOnlyUnwatched: boolean;
-  /** Number of records that wait for others on which they depend, since records do not arrive in causal order. */
+  /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
   /** The time of the oldest waiting record in milliseconds of the run; null if there is none. */
   readonly pendingSinceMs: number | null;
@@ -61,8 +61,8 @@ export type Verdict = {
   /** Properties that cannot be checked at this trace level or for this app. */
   readonly notChecked: readonly PropertyName[];
   /**
-   * Sentences without a full stop about what this run could not test, although no violation was found. Absent if there
-   * are none.
+   * What this run could not test, so that "no violation" says nothing about it. Each entry is a sentence without a full
+   * stop. Absent if the list would be empty.
    */
   readonly limits?: readonly string[];
 };
@@ -73,7 +73,7 @@ export type ExpectationState = {
   readonly text: string;
 };
 
-/** Moves a violation of agreement to the front, since all other properties protect agreement. */
+/** Moves a violation of agreement to the front. It matters most: the other properties exist to ensure agreement. */
 export function sortAgreementFirst(verdict: Verdict): Verdict {
   const isWorst = ({ property }: Violation): boolean => property === 'agreement';
   const [first] = verdict.violations;
@@ -82,7 +82,7 @@ export function sortAgreementFirst(verdict: Verdict): Verdict {
   return { ...verdict, violations: [...verdict.violations.filter(isWorst), ...others] };
 }
 
-// A sentence for each property, which is true if the property holds. Reports use this order.
+// For each checked property, a sentence that states it. The output lists the properties in this order.
 
 const decreePropertySentences = {
   agreement: 'no two nodes decided different values in one decree',
@@ -118,7 +118,10 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
   return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };
 }
 
-/** The properties of Paxos as terms for the help and the search. The screens show their names after VIOLATED. */
+/**
+ * Glossary entries for the properties of Paxos, used by the help and the search. They explain the names that the
+ * screens show after "VIOLATED".
+ */
 export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...logPropertySentences,
   ...decreePropertySentences,

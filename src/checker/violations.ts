@@ -43,17 +43,17 @@ export class Violations {
     return getOrAdd(this.#labels, node, () => labelOf(this.configuration, node));
   }
 
-  /** Sets the properties that can be violated. Reports list each of them. */
+  /** Sets the properties that this run checks. The output lists each of them. */
   setCheckedProperties(checked: readonly PropertyName[]): void {
     this.#checked = new Set(checked);
   }
 
-  /** Sentences about a log end with the property's name in the paper: " (R1)". */
+  /** Returns the property's label in the paper, such as " (R1)". In a replicated log, violation texts end with it. */
   #paperLabel(property: PropertyName): string {
     return this.configuration.log === undefined ? '' : paperLabelText(property);
   }
 
-  /** Adds a violation. Its records contradict each other, so missing records do not matter. */
+  /** Adds a violation that is proven by records that contradict each other. No lost record could explain it away. */
   addViolation(
     property: PropertyName,
     text: string,
@@ -70,21 +70,22 @@ export class Violations {
   }
 
   /**
-   * Sets the function that finds lost steps. For a record that depends on a lost step, the function returns the node of
-   * this step; else null.
+   * Sets the function that finds unreported steps. Given a record, it returns the node whose unreported step causally
+   * precedes the record, or null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
   }
 
-  /** Whether the record follows, through any number of steps, from a step that was lost with a killed process. */
+  /** Whether the record causally follows a step that a killed process never reported. */
   followsLostStep(origin: EvidenceRecord): boolean {
     return this.#lostCauseOf(origin) !== null;
   }
 
   /**
-   * Adds a violation because an event is missing that must come before `second`. This proves nothing if the trace has a
-   * gap, or if `second` follows from a step that was lost with a killed process. Then the result is unknown.
+   * Adds a violation: an event that must come before `second` is missing. The event's record may just be lost if the
+   * trace has a gap, or if `second` causally follows a step that a killed process never reported. In these cases the
+   * verdict becomes unknown instead.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -98,8 +99,8 @@ export class Violations {
   }
 
   /**
-   * Adds a violation because an event is missing, although every process that could have reported it has reported
-   * everything.
+   * Adds a violation: an event is missing. The caller has made sure that every process that could have reported the
+   * event has reported all its steps. Adds nothing once `addUnknownReason` was called, since records may be missing.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -166,11 +167,11 @@ export function missingReportsText(
   return `${what} of ${who} ${from === to ? 'is' : 'are'} missing`;
 }
 
-/** Creates a sentence about a node that took part before its first report. */
+/** Returns the sentence saying that a node's steps before its first report are known only from other nodes. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
   `the steps of ${violations.label(node)} before its first report are known only from other nodes`;
 
-/** Creates a sentence about records that were processed without the records on which they depend. */
+/** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
     ? 'a report is missing, and another report depends on it'

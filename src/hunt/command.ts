@@ -1,7 +1,6 @@
 /**
- * A schedule of a hunt: the commands that a cluster of hosted programs receives, one after the other. A failure is
- * saved as a text in the style of scenarios. The text contains each command and, below the command, the reactions of
- * the programs.
+ * The schedule of a hunt: a sequence of commands, such as "deliver" or "kill", for a cluster of hosted programs. A
+ * failing schedule is saved as text in the style of a scenario, with the programs' reactions below each command.
  */
 import type { MessageBody } from '../paxos/hosted.js';
 
@@ -11,7 +10,7 @@ export type HuntCommand =
   /** A message is delivered or lost. `words` describe its content, as in `HuntedCluster.perform`. */
   | { readonly type: 'deliver' | 'lose'; readonly from: string; readonly to: string; readonly words: string }
   | { readonly type: 'kill' | 'restart'; readonly node: string }
-  /** Waits until a program prints something by itself. */
+  /** Waits until a program sends a message on its own, for example on a timer. */
   | { readonly type: 'wait' }
   /** Ends all faults: every node runs, every message arrives, and then each node is read. */
   | { readonly type: 'read-all' };

@@ -29,7 +29,7 @@ const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'c
 
 export class Explorer {
   readonly #options: ExplorerOptions;
-  /** Known behaviours. Each one consists of a reaction of a node and the node's previous reaction. */
+  /** The behaviours seen so far. A behaviour is a pair of successive reactions of one node. */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
 
@@ -59,8 +59,8 @@ export class Explorer {
   }
 
   /**
-   * Learns from a schedule. The commands of the schedule are kept up to the last command after which a node did
-   * something new.
+   * Learns from a played schedule. If a node showed a new behaviour, keeps the commands up to the last one that caused
+   * a new behaviour. Later schedules may begin with these commands.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();
@@ -81,7 +81,8 @@ export class Explorer {
 }
 
 /**
- * Returns a command and its reaction without names, numbers and texts. Only the types and shapes of messages are left.
+ * Returns a command and the programs' reactions with all names, numbers and strings blanked out. Only the types and
+ * shapes of the messages remain.
  */
 const behaviourOf = (command: string, answer: readonly string[]): string =>
   [command, ...answer]

@@ -59,7 +59,7 @@ export class Hunt {
   readonly #teardown = new Teardown();
   readonly #clusters = new Set<HuntedCluster>();
   #clusterCount = 0;
-  /** Clusters whose processes can be used again, as `watchHabits` has found out. */
+  /** Idle clusters, kept for the next schedule if `watchHabits` found that their processes can be reused. */
   readonly #idle: HuntedCluster[] = [];
   #isReusable = false;
   #isClosed = false;
@@ -88,9 +88,10 @@ export class Hunt {
   }
 
   /**
-   * Finds out whether processes can be used again. It plays a schedule without faults twice, each time on new
-   * processes. Then it plays the schedule on the same processes after another `init`. If the programs react in exactly
-   * the same way again, `init` makes them forget everything. The search then starts new processes only after a kill.
+   * Tests whether processes can be reused from one schedule to the next. Plays a fault-free schedule twice, each time
+   * on new processes. Then sends another `init` to the used processes, and plays the schedule a third time. If the
+   * programs react identically each time, `init` presumably makes them forget everything. The search then starts new
+   * processes only after a kill.
    *
    * This is a guess, so a failure counts only if new processes repeat it.
    */
@@ -160,8 +161,8 @@ export class Hunt {
   }
 
   /**
-   * Plays the commands. Impossible commands are left out. If the schedule then has fewer than `stepsMax` steps, the
-   * messages that are left are delivered in the order in which they were sent.
+   * Plays the commands, and skips those that are impossible. Then delivers the messages still in flight, oldest first,
+   * until the schedule has `stepsMax` steps.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
@@ -184,8 +185,8 @@ export class Hunt {
   }
 
   /**
-   * Removes commands from the shortest schedules as long as the schedules still violate the same property. Returns the
-   * shortest result.
+   * Shrinks the shortest failing schedules: removes commands as long as the same property is still violated. Returns
+   * the shortest result.
    */
   async shrink(failed: readonly FailedSchedule[], onReplay: () => void): Promise<FailedSchedule> {
     const shrunk = await Promise.all(
@@ -222,8 +223,8 @@ export class Hunt {
   }
 
   /**
-   * Repeats a failure on new processes. If the failure does not happen again, the old processes had remembered an
-   * earlier schedule. From then on every schedule gets new processes.
+   * Replays a failing schedule on new processes. If it no longer fails, the reused processes must have kept state from
+   * an earlier schedule. In that case, every later schedule gets new processes.
    */
   async #confirm(result: PlayedSchedule): Promise<PlayedSchedule> {
     if (result.failure === null || result.isFresh) return result;

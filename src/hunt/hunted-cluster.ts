@@ -158,9 +158,10 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command. Returns the command with the reactions of the programs, or null if the command is impossible. A
-   * message is identified by sender, receiver and words. If no message has these words, the oldest message of the same
-   * type is taken. Words differ if programs draw random numbers, or if earlier commands were removed.
+   * Performs a command of the schedule. Returns it with the programs' reactions, or null if it is impossible. A command
+   * names a message by sender, receiver and `words`, such as "write key 3, value 4". If no message has these words, the
+   * oldest message of the same type is taken. That happens if the programs draw random numbers, or if earlier commands
+   * were removed from the schedule.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;
@@ -189,8 +190,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command. Returns the command with the words of the message that was found, or null if the command is
-   * impossible.
+   * Performs a command, or returns null if it is impossible. If the command names a message, the returned command has
+   * the `words` of the message that was actually taken.
    */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {

@@ -31,7 +31,7 @@ type PlannedCommand = { readonly due: number; readonly command: () => HuntComman
 
 const spreadMax = 7;
 const commandsMax = 1_000;
-/** Number of commands after which a refused request is followed by another one. */
+/** If a program refuses a request, a new request follows this many commands later. */
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
@@ -42,8 +42,8 @@ const waitsMax = 10;
 const timedScheduleMsMax = 5_000;
 
 /**
- * Plays a random schedule. `isTimed` means that the programs sometimes print something by themselves, so that waiting
- * may help.
+ * Plays a random schedule. `isTimed` means that the programs have timers: they sometimes send messages without any
+ * input, so waiting may help.
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
@@ -96,14 +96,14 @@ export async function playRandomSchedule(
     due = count < cluster.clients.length ? random.between(0, horizon) : due + random.between(0, horizon);
     planRequest(due);
   }
-  // The beginning may have ended between a kill and the restart.
+  // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
-  /** Whether nodes are spared while a client waits for their answer. Else few clients would get an answer. */
+  /** If true, a node is not killed while a client waits for its answer. Otherwise few clients would get an answer. */
   const sparesBusyNodes = !isLucky(4);
   /**
-   * Often kills a node right after it has sent something. So a node that forgets what it has just promised or accepted
-   * reveals this bug. The requests at the node are lost, and others follow.
+   * May kill a node right after it has sent something. This exposes a node that forgets what it has just promised or
+   * accepted. Requests that were pending at the node are lost, so new ones are planned.
    */
   const killAfterSending = async (node: string, now: number): Promise<void> => {
     const lostRequests = cluster.clients.filter(({ pending }) => pending?.node === node).length;

@@ -18,7 +18,7 @@ const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /** A program that stays awake for this time after a message is treated like one that never sleeps. */
 const awakeMsMax = 500;
-/** A program that never sleeps gets this time for each message. */
+/** If a program never sleeps, we wait this long after each message, and then assume that it has finished. */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {
@@ -44,8 +44,8 @@ export class SilenceDetector {
     for (let looks = 0; !hasExited(); looks++) {
       await (looks < quickLooksMax ? nextTurn() : delay(1));
       if (!this.#isSilent(sinceMs)) continue;
-      // The program sleeps, but its output may still be in the pipe, or it may sleep because the pipe is full. So the
-      // pipe is read in the next two turns. If there was more output, the wait continues.
+      // The program sleeps, but its output may still be in the pipe, or it may be blocked on a full pipe. So we let the
+      // event loop read the pipe for two more turns. If that brings more output, the wait continues.
       const readUntilMs = this.#lastOutputMs;
       await nextTurn();
       await nextTurn();

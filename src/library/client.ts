@@ -94,7 +94,7 @@ class ClusterClient implements Client {
     const { lastCommand } = this.connection;
     if (lastCommand !== null && this.requests.canEndSession) {
       const ended = this.requests.send(this.connection, lastCommand, sessionEndTimeoutMs, undefined, null);
-      await ended.catch(() => {}); // If this fails, the replicas keep the last results of this client.
+      await ended.catch(() => {}); // If this fails, the session stays open, and the replicas keep its last results.
     }
     this.requests.rejectAll('the client was closed');
     await this.connection.close();

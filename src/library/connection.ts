@@ -33,8 +33,8 @@ export type Connection = {
   send(text: string, requestId: string, proposer: NodeId | null): Promise<SessionAnswer | null>;
   openNextDecree(): Promise<SessionAnswer>;
   /**
-   * The command that ends the client's session, so that replicas can forget it. The command is null if other programs
-   * use the same client.
+   * The command that ends the client's session, so that replicas can forget the session. Null if the client is shared
+   * with other programs.
    */
   readonly lastCommand: string | null;
   close(): Promise<void>;
@@ -91,8 +91,8 @@ async function listRunningClusters(): Promise<readonly RunningCluster[]> {
 }
 
 /**
- * Whether two presets have the same fixed ports or groups. Such presets describe the same cluster, even if their files
- * have different paths.
+ * Whether two presets have the same fixed ports or multicast groups. If so, they describe the same cluster, even if
+ * their files have different paths.
  */
 function hasSameAddresses(running: Preset, described: Preset): boolean {
   const { multicast } = described.configuration;
@@ -117,7 +117,7 @@ async function attachToOnly(
   const attached = await attachSession(only.url);
   if (!attached.ok) throw new PaxosError(attached.reason, false);
   const { session } = attached;
-  // Waits for the first step, which shows that all nodes are ready. Until then, requests are refused.
+  // Waits for the first step of any node, which shows that all nodes are ready. Earlier requests would be refused.
   const started = new Promise<void>((resolve) => {
     session.subscribe((records) => {
       for (const record of records) onRecord(record);

@@ -169,8 +169,8 @@ export interface ProposeOptions extends RequestOptions {
 /** A connection to a cluster. Every method rejects with a `PaxosError` if there is no answer. */
 export interface Client {
   /**
-   * Proposes a value to a cluster of single decrees. Resolves with the decided value, which may come from another
-   * client.
+   * Proposes a value to a cluster that runs single-decree Paxos. Resolves with the decided value, which may be another
+   * client's.
    */
   propose(value: string, options?: ProposeOptions): Promise<string>;
   /** Opens the next decree in a cluster of single decrees, so that another value can be decided. */

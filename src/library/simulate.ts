@@ -124,7 +124,7 @@ function toVerdict({ state, violations, unknown }: CheckerVerdict, nameOf: (node
 }
 
 /**
- * Returns each request of a client with its result. In single decrees the request is the proposed value, and the result
+ * Returns each client request with its result. In single-decree Paxos, the request is the proposed value and the result
  * is the decided value.
  */
 function answersIn(

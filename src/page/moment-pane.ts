@@ -93,7 +93,10 @@ function problemText({ processState, mustAbstain, lossRatio }: NodeView): string
   return lossRatio === 0 ? '' : lossRatio === 1 ? ' cut off' : ` loses ${formatRatio(lossRatio)}`;
 }
 
-/** Shows the verdict at this moment. `final` is the verdict at the end of the run, or null to hide that verdict. */
+/**
+ * Shows the verdict at the selected event. `final` is the verdict at the end of the run; pass null to give no hint of
+ * later violations.
+ */
 export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory): void {
   const verdict = sortAgreementFirst(at);
   const pill = elementById('verdict');

@@ -2,7 +2,7 @@
 import { glossary } from '../views/glossary.js';
 import { button, create, elementById } from './elements.js';
 
-/** A key of the page. `keys` has the browser's names of keys, separated by spaces. The first name is shown. */
+/** A keyboard shortcut. `keys` lists the browser's names of its keys, separated by spaces. The first name is shown. */
 export type PageKey = readonly [keys: string, label: string, act: () => unknown];
 
 /** Starts the page. `onButton` receives the data of a clicked button or row that has no key. */

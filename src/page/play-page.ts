@@ -80,7 +80,7 @@ export class PlayPage {
   }
 
   /**
-   * Returns the story of the game so far. Its rows begin after the first command, since this command only sets up the
+   * Returns the `RunStory` of the game so far. It has no rows for the first playground command, which only sets up the
    * game.
    */
   #storyOfTable(): RunStory {

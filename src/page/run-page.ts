@@ -37,12 +37,12 @@ export class RunPage {
   #story: RunStory;
   #branch: Branch | null = null;
   #row = 0;
-  /** The node for the next change: the selected node, or else the acting node. */
+  /** The node that the user selected. The next change applies to it, or to the acting node if this is null. */
   #chosenNode: NodeId | null = null;
   #node: NodeId | null = null;
   #whatIf: WhatIf | null = null;
   #replayTimer: ReturnType<typeof setInterval> | null = null;
-  /** The last two moments that were shown, since each step compares them. */
+  /** A cache of the last two moments used. The page needs two, to mark what changed since the previous row. */
   #moments: readonly { readonly story: RunStory; readonly moment: PastMoment }[] = [];
 
   constructor(records: readonly TraceRecord[], fromMs: number) {
@@ -237,8 +237,8 @@ export class RunPage {
   }
 
   /**
-   * Returns the row of the node with this label at this time. If there is no such row, returns the last row up to this
-   * time.
+   * Returns the row at time `atMs` that involves the node labelled `who`. If there is no such row, returns the last row
+   * at or before that time.
    */
   #rowAtTime(atMs: number, who: string): number {
     const { rows, diagramNames, feed, rowAt } = this.#story;

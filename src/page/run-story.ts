@@ -119,9 +119,7 @@ export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEv
   };
 }
 
-/**
- * Returns the index of the last row up to an event, or -1 if all rows are later. Rows are in the order of their events.
- */
+/** Returns the index of the last row at or before `event`, or -1 if all rows are later. Rows are sorted by event. */
 function lastIndexUpTo(rows: readonly DiagramRow[], event: number): number {
   let [low, high] = [0, rows.length];
   while (low < high) {

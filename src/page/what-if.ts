@@ -39,7 +39,7 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // The record does not contain the pace of the simulation. The simulation ran at the pace of the dashboard or of
+  // The `run` record does not say at which pace the simulation ran. It was either the dashboard's pace or that of
   // `--headless`, so both are tried.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
@@ -135,7 +135,7 @@ export const changeOf = ({ event, verb, node }: NamedChange): Change => ({
   request: requestsByVerb[verb](node),
 });
 
-/** `event` is null if the address ends with a change. Then the moment is right after that change. */
+/** The part of the page's URL after "#". If `event` is null, the page shows the moment right after the last change. */
 type PageAddress = { readonly changes: readonly NamedChange[]; readonly event: number | null };
 
 export function formatAddress({ changes, event }: PageAddress, configuration: ClusterLayout): string {

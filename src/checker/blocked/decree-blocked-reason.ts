@@ -13,7 +13,8 @@ import { forkInto } from '../../views/fork.js';
 /** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
 const duelPreemptionsMin = 4;
 /**
- * A duel is over if no proposer was pre-empted for this time, in milliseconds at full pace. Every back-off is shorter.
+ * A duel of proposers is over once none of them was pre-empted for this long, in milliseconds at full pace. This is
+ * longer than any back-off.
  */
 const duelEndsAfterMs = 5_000;
 

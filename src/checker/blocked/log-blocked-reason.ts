@@ -79,7 +79,8 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // A node that does not report may have caused the wait. So a wait counts as unexplained only if all nodes report.
+    // A node that does not report might be the cause of the wait. So a wait counts as unexplained only if all nodes
+    // report.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -165,7 +166,10 @@ export class LogBlockedReason {
     }
   }
 
-  /** Forgets the waits that the previous leader reported. The new leader reports its own waits. */
+  /**
+   * Records a new leader. Forgets the membership changes that the old leader was waiting for, since the new one reports
+   * its own.
+   */
   #adopted(leader: NodeId): void {
     this.hasLeader = true;
     this.leader = leader;
@@ -389,8 +393,9 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * If some members have lost their disks, names the other members that must come back. Only a command in the log can
- * give a member a new disk, and this command needs a quorum. So the log cannot continue if too many disks are lost.
+ * Returns the end of a sentence for the case that some members have lost their disks. It names the silent members that
+ * still have their disks, and so must come back. If they are too few for a quorum, the log cannot continue: giving a
+ * member a new disk takes a command in the log, which itself needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);
@@ -402,5 +407,5 @@ function neededNodesText(silent: readonly NodeStatus[], missing: number): string
 
 const hasEnded = ({ event }: ProcessRecord): boolean => event.type === 'exited' || event.type === 'not-reporting';
 
-/** Describes a node that does not report to this dashboard. The node may be running nevertheless. */
+/** Describes a node that does not report to this dashboard. The node might still be running. */
 const notReportingText = 'not reporting';

@@ -116,8 +116,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether a client may have submitted the value although no record shows it, since a client was killed before it had
-   * reported everything. If so, adds a reason for an unknown verdict.
+   * Whether the record of the value's submission might be lost. This is possible once any client was killed. If so,
+   * also adds a reason for an unknown verdict.
    */
   isSubmitterUnknown(value: string, where: string): boolean {
     if (!this.#wasClientKilled) return false;

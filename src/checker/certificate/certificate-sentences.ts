@@ -90,7 +90,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
     const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum is ${quorum.phase2}`;
     return `${value} was reported as decided in ${place}, but ${some} ${where}.`;
   }
-  // If the acceptor with the last vote was killed before it reported the vote, only the latest possible time is known.
+  // If the acceptor that completed the quorum was killed before it reported its vote, we know only an upper bound for
+  // the vote's time.
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')}, a quorum,`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];

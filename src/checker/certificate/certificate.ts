@@ -58,7 +58,7 @@ export type Certificate = VoterSet & {
    */
   readonly submission: ClientSubmission | null;
   /**
-   * The client's request for this value, as it arrived at the proposer of the oldest proposal in `chain`. Null if
+   * The client's request for this value, as received by the proposer that made the oldest proposal in `chain`. Null if
    * unknown.
    */
   readonly request: ClientSubmission | null;

@@ -57,7 +57,10 @@ export type LearnedDecision = {
   readonly atMs: number;
 };
 
-/** The highest promise of each acceptor. A promise that an acceptor lost in a restart stays, and is marked. */
+/**
+ * The highest promise of each acceptor. If an acceptor loses its promise in a restart, the promise is kept here and
+ * marked as forgotten.
+ */
 export class HighestPromises {
   readonly #promises = new Map<NodeId, Pick<Vote, 'promised' | 'isPromiseForgotten'>>();
 
@@ -70,7 +73,10 @@ export class HighestPromises {
     if (promised === null || compareBallots(ballot, promised) >= 0) this.#promises.set(acceptor, { promised: ballot });
   }
 
-  /** Marks the promise as forgotten. If the disk contains it, `record` removes the mark. */
+  /**
+   * Handles a restart: marks the acceptor's promise as forgotten. If the promise is then recovered from the disk,
+   * `record` removes the mark.
+   */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);
     if (promised !== null) this.#promises.set(acceptor, { promised, isPromiseForgotten: true });

@@ -9,7 +9,7 @@ export type CourseFinding = {
   readonly file: string;
   /** Number of the line, from 1. Null if the finding is about the whole file. */
   readonly line: number | null;
-  /** The value, with one character for each byte. Null if the finding is about no value. */
+  /** The value, with one character for each byte. Null if the finding does not concern a particular value. */
   readonly value: string | null;
   /** A sentence without a full stop. */
   readonly text: string;
@@ -201,7 +201,7 @@ type MissingLines = {
   readonly first: { readonly value: string; readonly line: number } | null;
 };
 
-/** Returns the values that one file contains more often than the other. */
+/** Counts the lines of `here` that are missing in `there`, and returns the first of them. Duplicates count, too. */
 function missingLines(here: ReadonlyMap<string, Tally>, there: ReadonlyMap<string, Tally>): MissingLines {
   let count = 0;
   let first: MissingLines['first'] = null;

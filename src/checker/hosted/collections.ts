@@ -104,8 +104,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
 }
 
 /**
- * Checks sets of elements. `elementFieldNames` names two fields: the first one contains the new element in a request,
- * and the second one contains all elements in an answer.
+ * Checks a set to which clients add elements. In `elementFieldNames`, `added` names the request's field with the new
+ * element, and `read` names the answer's field with all elements.
  */
 export class ElementSetChecker extends FinalReadChecker {
   readonly #asked = new Set<string>();

@@ -61,15 +61,15 @@ export class DependencyGraph {
   }
 
   /**
-   * Returns the edges of a path that contradicts real time: its last transaction was answered before its first one
-   * began. Returns null if the search finds no such path. The search may miss a path if the graph has cycles, but then
-   * `findCycle` finds a violation. Paths with several contradictions need no search of their own, since each contains a
-   * path with one.
+   * Returns the edges of a path that goes back in real time: the path's last transaction was answered before its first
+   * one began. Returns null if the search finds no such path. In a graph with cycles the search may miss a path, but
+   * then `findCycle` finds a violation. Looking for one jump back in time is enough, since a violation with several
+   * jumps always contains a path with a single jump.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each search state, the earliest answer among the transactions of all states that follow it. `finished` lists
-    // a state after all of these, so one pass is enough.
+    // `earliest[state]` is the earliest answer time of any transaction that the search can reach from this state.
+    // `finished` lists a state after all states that it can reach, so one pass is enough.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -134,7 +134,7 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Each path begins with memory 0, so each search begins at an even number.
+    // A search state is `2 * transaction + memory`. Each path begins with memory 0, so only even states are roots.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

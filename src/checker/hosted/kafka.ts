@@ -143,9 +143,9 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks the committed offsets that a program returned. An offset above all that clients committed is a violation,
-   * since a client that continues there would skip messages. An offset that is too low is only counted, since this
-   * workload allows clients to read messages again.
+   * Checks the committed offsets that a program returned. An offset higher than any that a client committed is a
+   * violation, since a client that resumed from it would skip messages. An offset that is too low is only counted,
+   * since this workload allows clients to read messages again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);
@@ -185,7 +185,7 @@ export class KafkaChecker implements WorkloadChecker {
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // If records are missing, one of them may show which client sent this message.
+    // The record of the client that sent this message might be missing. Then there is no violation.
     if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }

@@ -69,7 +69,7 @@ export class RegisterChecker implements WorkloadChecker {
       return;
     }
     key.isCheckFinished = true;
-    // An operation may have read the value of an earlier write that was dropped. That write is added again.
+    // A recent operation may have read the value of a write that was already dropped. Such writes are added back.
     const written = new Set(recent.map(({ writtenValue }) => writtenValue));
     const older = recent.flatMap(({ observedValue }) =>
       observedValue === null || written.has(observedValue) ? [] : (key.pastWrites.get(observedValue) ?? []),
@@ -141,7 +141,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // A write contradicts the read only if it began after the write of the returned value had been acknowledged.
+  // Another write contradicts the read only if it began after the write of the value read was acknowledged.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -173,7 +173,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   return `${who}: reads ${valueText(observedValue)}; ${since}`;
 }
 
-/** Whether both operations replaced the same value, although it was written only once. */
+/** Whether both operations replaced the same value. That is a contradiction if the value was written only once. */
 const changedSameValue = (one: Access, other: Access): boolean =>
   one.writtenValue !== null &&
   other.writtenValue !== null &&
@@ -266,10 +266,10 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Returns the operations on which later ones can still depend. This function looks for a moment at which the value of
- * the register is certain, and drops the operations before it. The value is certain if no operation was running at that
- * moment, and if some value was written before it and read after it. `pendingFrom` is the position of the earliest call
- * that may still be answered.
+ * Returns the operations on which later ones can still depend. Looks for a moment at which the register's value is
+ * certain, and drops the operations before it. The value is certain if no operation was running at that moment, and the
+ * value was written before the moment and read after it. `pendingFrom` is the position of the earliest call that may
+ * still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
@@ -297,9 +297,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Returns the operations that still matter after a moment: the write of the value at that moment, all later operations,
- * and earlier ones without an answer, which may still take effect. Returns null if a change was refused before the
- * moment and an earlier operation has no answer, since the unanswered operation may be the reason for the refusal.
+ * Returns the operations that still matter after the moment `at`: the write of the value that was current then, all
+ * later operations, and earlier unanswered ones, which may still take effect. Returns null if the operations before the
+ * moment include both a failed `cas` and an unanswered one, since the unanswered one might be why the `cas` failed.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -319,7 +319,7 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Returns the operations as they were known at the time of an answer. */
+/** Returns the history as it was at position `place`: without later calls, and without later answers. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
@@ -364,8 +364,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the answer of `one` may depend on this write. The answer does not depend on the write if a later write had
- * certainly replaced the value.
+ * Whether the answer of `one` may depend on the write in the second argument. A failed `cas` does not depend on it if
+ * another write had certainly replaced the written value before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;
@@ -404,7 +404,7 @@ function withoutUnseenWrites(accesses: readonly Access[]): readonly Access[] {
 /** Whether this value of the register can explain the operation's answer. */
 function mayHaveSeen({ observedValue, failedCasExpected }: Access, value: string | null): boolean {
   if (value === null) return false;
-  // The register refuses a change if it has any value but the expected one.
+  // A `cas` fails if the register has any value but the expected one.
   return failedCasExpected === null ? observedValue === value : failedCasExpected !== value;
 }
 

@@ -1,8 +1,8 @@
 /**
  * A fast linearizability check for a register in which no value was written twice (Gibbons & Korach 1997). Each value
- * is then current for one period: from its write, through all its reads, to the change that replaces it. The periods
- * must not overlap, so there is no need to try all orders of operations. Only the position of refused changes (a `cas`
- * that found another value than it expected) has to be tried: before the period of the expected value, or after it.
+ * is then current for one period: from its write, through all its reads, to the operation that replaces it. The periods
+ * must not overlap, so there is no need to try all orders of operations. Only a failed `cas` (compare-and-set that did
+ * not find its expected value) needs a search: it comes either before or after the period of the expected value.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -15,7 +15,7 @@ export const noValue = '';
 export type RegisterAccess = OperationSpan & {
   /** The value that the operation read or replaced. */
   readonly observedValue: string | null;
-  /** The value that a refused change expected. */
+  /** The value that the operation expected, if it is a failed `cas`. */
   readonly failedCasExpected: string | null;
   readonly writtenValue: string | null;
 };
@@ -30,13 +30,15 @@ type RegisterValue = {
 /** Values in order. Each value directly replaced the previous one, so no other value can come between them. */
 type ValueChain = readonly RegisterValue[];
 
-/** Assumptions that give refused changes a possible position in the order. */
+/** Assumptions about the order that the search makes, so that each failed `cas` has a possible position. */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** Pairs of chains, named by their first values. The first chain of a pair ends before the second begins. */
+  /**
+   * Assumed orders of two chains: in [a, b], chain a ends before chain b begins. A chain is named by its first value.
+   */
   readonly orderedChains: readonly (readonly [string, string])[];
-  /** Operations without an answer that are assumed to have taken effect, although no operation read their values. */
+  /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
   readonly placedAccesses: ReadonlySet<RegisterAccess>;
 };
@@ -74,8 +76,8 @@ export function checkLinearizable(accesses: readonly RegisterAccess[]): boolean 
 }
 
 /**
- * Separates the operations that certainly took effect. An operation without an answer counts as certain if another
- * certain operation saw its value.
+ * Separates the operations that certainly took effect from the writes that might not have. An unanswered write
+ * certainly took effect if its value was seen by an operation that certainly did.
  */
 function splitByCertainty(accesses: readonly RegisterAccess[]): {
   readonly certain: readonly RegisterAccess[];
@@ -129,7 +131,7 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
     for (let { replacedBy } = founder; replacedBy !== null; { replacedBy } = replacedBy) chain.push(replacedBy);
     return chain;
   });
-  // If values replaced each other in a circle, they belong to no chain, and the history is impossible.
+  // Values that replaced each other in a cycle belong to no chain. Such a history is impossible.
   return chains.flat().length === registerValues.size ? chains : null;
 }
 
@@ -179,9 +181,9 @@ function boundsOf(
 }
 
 /**
- * Returns a refused change that needs an assumption, since it has no possible position in this order. If it already has
- * an assumption, returns an earlier refused change without one, since that one may take up the position. Returns null
- * if all refused changes have a position.
+ * Returns a failed `cas` that has no possible position in this order, and so needs an assumption. If that `cas` already
+ * has an assumption, returns an earlier failed `cas` that has none, since the earlier one may be in its way. Returns
+ * null if every failed `cas` has a position.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -208,8 +210,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * Returns all assumptions that explain why the refused change found another value than it expected. The likeliest one
- * comes last, since the search tries the last one first.
+ * Returns all assumptions that explain why the failed `cas` did not find its expected value. The likeliest one comes
+ * last, since the search tries the last one first.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -251,8 +253,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // If no refused change expected the value that an operation wrote, any other such operation would do as well. So
-    // only the earliest of them is tried.
+    // Unanswered writes whose values no failed `cas` expected are interchangeable here. So only the earliest of them is
+    // tried.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

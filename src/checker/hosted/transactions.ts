@@ -1,8 +1,8 @@
 /**
- * Checks transactions (`txn-list-append`, `txn-rw-register`) by Adya's anomalies: a history fits a consistency model
- * unless some transactions depend on each other in a cycle. Values are unique for each key, so a read shows which write
- * it saw. A list also shows the order of its writes. A register shows the order only if a transaction read the register
- * before writing it.
+ * Checks transactions (`txn-list-append`, `txn-rw-register`) for Adya's anomalies: a history fits a consistency model
+ * unless some transactions depend on each other in a cycle. Each value is written to a key only once, so a read shows
+ * which write it saw. Reading a list also shows the order of its writes. For a register, the order of two writes is
+ * known only if the later transaction read the register before writing it.
  */
 import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../paxos/hosted.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -23,8 +23,8 @@ type Step = {
   readonly isWrite: boolean;
   readonly key: KeyHistory;
   /**
-   * The value that was read or written; null if there is none. For a list, this is only the last element, since it
-   * shows which elements come before it.
+   * The value that was read or written; null if there is none. For a list, only the last element is kept, since it
+   * determines the elements before it.
    */
   readonly value: string | null;
   /** Describes a contradiction between the read and this transaction's own earlier steps. Absent if there is none. */
@@ -40,7 +40,7 @@ type Transaction = {
   answeredAt: number;
   answerOrigin: EvidenceRecord | null;
   steps: readonly Step[];
-  /** Number of the transaction in the latest graph. */
+  /** The index in the list of all transactions, which is also the transaction's node in the dependency graph. */
   place: number;
 };
 
@@ -78,7 +78,7 @@ type Anomaly = {
 const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
-/** Maximum number of later writes that are linked with a read if the order of these writes is unknown. */
+/** If the order of the writes after a read is unknown, the read gets edges to at most this many of them. */
 const unorderedWritesMax = 8;
 
 const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
@@ -87,8 +87,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation allows a cycle with two consecutive anti-dependencies, which is a write skew. So the rule ends a
-  // path at the second one.
+  // Snapshot isolation allows a cycle with two consecutive anti-dependencies (a write skew). So this rule does not
+  // follow an anti-dependency directly after another one.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -302,7 +302,7 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // A weaker model forbids fewer cycles, so it is tried only if the strongest one finds a cycle.
+    // A weaker model forbids fewer cycles. So the weaker models are tried only if the requested model finds a cycle.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -322,8 +322,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes have no known order, sorted by the times of their calls.
-     * For a list, these are only the writes that no transaction has read.
+     * For each key, the committed transactions that wrote it in an unknown order, sorted by call time. For a list, a
+     * write counts here only if no transaction has read its element.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -350,9 +350,9 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Links the reader with writes that are certainly later than the version that it read. If the reader found the
-        // initial version, all writes are later. Otherwise, a write is later if it began after the write of this
-        // version was answered.
+        // Links the reader with the writes that certainly came after the version that it read. If it read the initial
+        // version, that is every write. Otherwise it is each write that began after the version's own write was
+        // answered.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -363,8 +363,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Whether a transaction was committed. A transaction without an answer was committed if another transaction read one
-   * of its elements.
+   * Whether a transaction was committed. An unanswered transaction counts as committed if another transaction read an
+   * element that it appended.
    */
   #isCommitted({ outcome, steps }: Transaction): boolean {
     return outcome === 'done' || (outcome === 'open' && steps.some(({ key, value }) => key.places.has(value ?? '')));
@@ -377,8 +377,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // A transaction without an answer may have been aborted. Its edges have the kind `openWrite`, which matters only
-      // for models that forbid reading aborted data.
+      // An unanswered transaction may have been aborted. So its edges have the kind `openWrite`, which counts only in
+      // `read-committed` and stronger models.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -500,8 +500,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Describes each dependency of a cycle: "T1 read key 3 before T2 wrote it". With `isBackInTime`, the last transaction
-   * ended before the first one began.
+   * Describes each dependency of a cycle: "T1 read key 3 before T2 wrote it". With `isBackInTime`, `cycle` is a path
+   * whose last transaction was answered before its first one began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

@@ -35,12 +35,12 @@ export type ReportedSnapshot = {
 };
 
 /**
- * The state at a slot, as it was first reported. If `node` in `origin` is null, the checker has computed the state
- * itself. It does not keep the text of such a state, which may be long.
+ * The first report of the state at a slot. If the checker computed the state itself, `origin.node` of its evidence is
+ * null. The text is not kept in that case, since it may be long.
  */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
-/** Number of latest slots whose reported states are kept, to compare them with those of other replicas. */
+/** Reported states are kept for this many of the latest slots, to compare them with the states of other replicas. */
 const reportedStatesMax = 16;
 
 export class AppliedSlots {

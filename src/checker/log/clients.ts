@@ -1,8 +1,11 @@
 /**
- * Compares the requests and answers of clients with the decided log. Validity: a client requested each decided command.
- * Executed-once: the client gets the result that its command has in the log. Acknowledged-not-lost: each answered
- * command is in the log. The log also proves linearizability: each operation has a position in the log, and positions
- * must follow real time. The position of a read is between two slots.
+ * Compares the requests and answers of clients with the decided log.
+ *
+ * - Validity: each decided command was requested by a client.
+ * - Executed-once: the client gets the result that its command has in the log.
+ * - Acknowledged-not-lost: each answered command is in the log.
+ * - Linearizability: each operation has a position in the log, and these positions must agree with real time. The
+ *   position of a read is between two slots.
  */
 import type { AppName } from '../../paxos/app.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
@@ -21,7 +24,7 @@ import type { LogReplay, ReplayedCommand } from './replay.js';
 import { type OrderedOperation, RealTimeOrder } from './real-time.js';
 import { getOrAdd } from '../../paxos/update.js';
 
-/** The result of executing the decided log in the checker. */
+/** The checker's own execution of the decided log. */
 type ExecutedLog = Pick<
   LogReplay,
   | 'nextSlot'
@@ -106,8 +109,8 @@ export class ClientChecker {
   }
 
   /**
-   * Judges the commands of this client for which no call was reported. The client has already reported later steps, so
-   * no such call can follow.
+   * Judges this client's decided commands whose call was never reported. The client has already reported a later step
+   * (`origin`), so the reports of these calls can no longer arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -146,7 +149,7 @@ export class ClientChecker {
     this.#matchWithCall(executed);
   }
 
-  /** Checks the reads that waited for more of the log. */
+  /** Checks the reads that had to wait until more of the log was known. */
   judgeWaitingReads(): void {
     for (const asked of this.#lostReads.waitingReads()) this.#judgeAnswer(asked, false);
     for (const asked of this.#readsAhead) if (!this.#isAhead(asked)) this.#judgeAnswer(asked, false);
@@ -166,8 +169,8 @@ export class ClientChecker {
     before: string,
     origin: EvidenceRecord,
   ): void {
-    // The same command may occur with different disk ids, if two leaders proposed it and knew different disks of the
-    // joining nodes.
+    // A membership command may be decided twice with different disk ids: two leaders proposed it, and each had seen a
+    // different disk on a joining node. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text = `slot ${slot} contains ${now}, but its client used that sequence number for ${then}`;
@@ -194,7 +197,7 @@ export class ClientChecker {
     this.#judgeAnswer(asked, false);
   }
 
-  /** Ends the trace: commands that still wait for a call are judged. */
+  /** Ends the trace. Judges the decided commands whose call is still unreported. */
   endTrace(): void {
     for (const executed of this.#commandsWithoutCall.takeAll(() => true)) this.#judgeCommandWithoutCall(executed);
     for (const asked of [...this.#unplacedAnswers]) this.#judgeAnswer(asked, true);
@@ -245,7 +248,7 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // One of the replicas answered from an unknown state, so the answer may be right.
+    // One of the replicas served the read from a state that the checker does not know, so the answer might be right.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -287,7 +290,7 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The replica that answered was killed, but others may still report the slot.
+    // The replica that answered was killed, but other replicas may still report the command's slot.
     if (!isOver && answer.followsLostStep) return;
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
@@ -306,7 +309,7 @@ export class ClientChecker {
     this.violations.addNeverReportedEvent('acknowledged-not-lost', text, first, this.#answeredEvidence(asked, answer));
   }
 
-  /** Drops the oldest operation that still waits for its slot. */
+  /** Drops the oldest answered operation whose position in the log is still unknown. */
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
       this.#addUnknownReason(
@@ -445,8 +448,8 @@ class CommandsWithoutCall {
   }
 }
 
-// Reads that were answered by a process which was killed before it reported the state. The answer must match some state
-// that the decided log had after the read began.
+// Reads whose replica was killed before it reported which state it read. The answer must match some state that the
+// decided log had after the read began.
 
 const noOperations: readonly ClientOperation[] = [];
 
@@ -466,8 +469,9 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Reports a read whose answer matches none of the possible states. All possible states are known once an operation
-   * that began after the read has a position in the log.
+   * Checks a read, and reports a violation if its answer matches no state that it could have seen. The check waits
+   * until an operation that began after the read's answer has a position in the log. Only then are all these states
+   * known.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

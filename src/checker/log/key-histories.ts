@@ -1,7 +1,7 @@
 /**
- * Checks linearizability for each key by the histories of the clients alone, without the log. This works for apps whose
- * operations use one key each. Calls and answers are ordered by a clock that nobody can set, so every violation is
- * proven. A key that takes too long is no longer checked here, but the checks with the log still apply.
+ * Checks linearizability key by key, using only the clients' calls and answers and not the replicated log. This works
+ * for apps whose operations use one key each. Calls and answers are ordered by a monotonic clock, so every violation is
+ * proven. If the search for a key takes too long, this check skips the key; the checks that use the log still apply.
  */
 import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -27,13 +27,14 @@ type KeyHistory = {
 };
 
 /**
- * Maximum delay of a client's record behind the records of other clients. If a record arrives later, the check of its
- * key ends.
+ * How much later than other clients' records a client's record may arrive. If a record is even later, its key is no
+ * longer checked.
  */
 const reportDelayMaxMs = 1_000;
 
 /**
- * Maximum number of operations that the search tries before all open operations are answered. After that, it gives up.
+ * The budget of the search: it gives up after trying this many operations. The count restarts whenever all calls are
+ * answered.
  */
 const triedOperationsMax = 20_000;
 
@@ -79,10 +80,7 @@ export class KeyHistories {
     this.#add(client, asked.key, { event: { type: 'answer', id: asked.id, result }, origin });
   }
 
-  /**
-   * Ends the check of one key, because the call of an operation on this key was not reported. So nobody knows when this
-   * operation began.
-   */
+  /** Stops checking the key of this operation. The operation's call was not reported, so its start time is unknown. */
   stopJudgingKey(operation: string): void {
     const key = this.#model === null ? null : keyOf(operation);
     if (key === null || this.#model === null) return;
@@ -205,11 +203,11 @@ function createAppModel(app: AppName): SequentialModel {
   };
 }
 
-// Checks linearizability without a log (Wing & Gong 1993, with Lowe's just-in-time linearization of 2017). The question
-// is whether one object that executes one operation at a time could have given these answers. The search keeps all
-// possible states of the object, each with the operations that took effect and are not answered yet. An operation
-// without an answer may take effect at any time, or never. While no operation is open, the search only needs the
-// states, so earlier events can be dropped.
+// Checks linearizability without the replicated log (Wing & Gong 1993, with Lowe's just-in-time linearization of 2017):
+// could a single object, executing one operation at a time, have given these answers? The search keeps all possible
+// states of the object. With each state it keeps the operations that have taken effect but are not answered yet. An
+// unanswered operation may take effect at any time, or never. Whenever all operations are answered, the search needs
+// only the states, so earlier events can be dropped.
 
 /** An object that executes one operation at a time. A state is a text, and equal states have equal texts. */
 export type SequentialModel = {
@@ -219,8 +217,8 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A call. `after` contains operations that had ended before this one began, although their answers have the same time
-   * as this call.
+   * A call. `after` lists the client's operations that were answered just before this call, with the same timestamp.
+   * The times alone would not show that these operations came first.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
@@ -238,7 +236,10 @@ export class LinearizabilitySearch {
   #spent = 0;
   finding: LinearizabilityResult = 'linearizable';
 
-  /** `budget` limits the number of operations that the search tries before all open operations are answered. */
+  /**
+   * `budget` is the number of operations that the search may try before it gives up. The count restarts whenever all
+   * calls are answered.
+   */
   constructor(
     private readonly model: SequentialModel,
     private readonly budget: number,

@@ -1,6 +1,7 @@
 /**
- * Checks the properties of a log: starts, promises, votes, proposals and applied slots. step-reader.ts passes either
- * all steps or, at trace level `decisions`, only the protocol events. So both levels share these checks.
+ * Checks the properties of a replicated log on node starts, promises, votes, proposals and applied slots. The trace
+ * levels share these checks: step-reader.ts feeds them from the steps at level `steps`, and from the protocol events at
+ * level `decisions`.
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -218,7 +219,9 @@ export class LogProperties {
     return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
   }
 
-  /** Records the time of a node's report. After several reports, repeats the checks that wait for reports. */
+  /**
+   * Records the time of a node's report. Every `reportsPerReview` reports, reruns the checks that are still waiting.
+   */
   recordReport(node: NodeId, origin: EvidenceRecord): void {
     this.reportTimes.recordReport(node, origin);
     if (--this.#toReview > 0 || this.waiting === 0) return;
@@ -262,8 +265,8 @@ export class LogProperties {
   }
 
   /**
-   * Checks that only members of the slot's configuration voted for the slot. The configuration is certain once the slot
-   * is applied. So earlier votes are checked then, and later votes as they arrive.
+   * Checks that only members of the slot's configuration voted in the slot. The configuration is certain only once the
+   * slot is applied. So this function checks the votes cast until then, and later votes are checked as they arrive.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {

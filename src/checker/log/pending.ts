@@ -1,6 +1,7 @@
 /**
- * Tracks the time up to which each node has reported everything. Protocol events of two nodes arrive in no particular
- * order. So a claim about another node is checked once that node has reported a later time, or has ended.
+ * Tracks the time up to which each node has reported everything. The protocol events of different nodes arrive in no
+ * particular order. So if one node's event says something about another node, the check waits until the other node has
+ * reported a later time, or has ended.
  */
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
 import type { Clocks } from '../clocks.js';
@@ -12,7 +13,7 @@ import { formatList, formatQuantity } from '../../views/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
-/** Maximum time by which protocol events may arrive later than other records of their node. */
+/** How much later than a node's other records its protocol events may arrive. */
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
@@ -45,8 +46,8 @@ export class ReportTimes {
   }
 
   /**
-   * Records a report of the supervisor. Nodes without a running process count as having reported everything up to this
-   * time.
+   * Records a report of the supervisor. A node whose process has ended counts as having reported everything up to the
+   * time of this report.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
@@ -114,8 +115,8 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor gave this promise, or may have given it without a report. The latter is possible if the
-   * acceptor was killed and its disk contains an equal or higher promise.
+   * Whether the acceptor gave this promise, or might have given it and lost the report. A report might be lost if the
+   * acceptor was killed. If the acceptor has restarted since, its disk must contain an equal or higher promise.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -144,14 +145,17 @@ type PendingQuorum = {
   readonly origin: EvidenceRecord;
 };
 
-/** Maximum number of waiting checks. A run that always violates the property is reported long before it has so many. */
+/**
+ * Maximum number of waiting checks. If quorums are missing in slot after slot, a violation is reported long before this
+ * limit is reached.
+ */
 const pendingQuorumsMax = 10_000;
 
 export class PendingQuorums {
   readonly #pending = new Map<number, PendingQuorum>();
   /**
-   * For each slot whose votes may be lost, the reason for an unknown verdict. The reason is removed if the votes turn
-   * up.
+   * Reasons for an unknown verdict, one for each slot whose vote reports might be lost. A reason is removed if the
+   * reports arrive after all.
    */
   readonly #unproven = new Map<number, string>();
   changeCount = 0;
@@ -218,8 +222,8 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // A quorum needs all of its votes in one ballot. So a member counts as silent if its vote is missing in one of the
-    // ballots with this value.
+    // A quorum needs all of its votes in one ballot. So a member counts as silent unless it is known to have voted in
+    // every ballot that proposed this value.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

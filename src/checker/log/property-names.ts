@@ -1,7 +1,6 @@
 /**
- * The properties of a log. Each property has a sentence that is true if the property holds, and the label that Paxos
- * Made Moderately Complex (van Renesse & Altinbuken) gives it. `isChecked` tells which trace levels show enough to
- * check it.
+ * The properties of a replicated log. Each has a sentence that states it, and its label in the paper "Paxos Made
+ * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells which trace levels show enough to check it.
  */
 import type { AppName } from '../../paxos/app.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
@@ -28,7 +27,7 @@ type PropertyDescription = {
   readonly isBroadcastOnly?: true;
 };
 
-/** All properties, in the order of reports. */
+/** All properties, in the order in which the output lists them. */
 const properties = {
   agreement: {
     sentence: 'no two values were chosen or applied in one slot',

@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // The record of a hand-started node may be a state dump for this dashboard. Only a real disk must contain every
-  // record.
+  // For a node that was started by hand, the boot record may list a dump of the node's state, made when the dashboard
+  // attached. Unlike a real disk, a dump need not contain every persisted record.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -156,8 +156,8 @@ function judgeDurableState(
 }
 
 /**
- * Checks a checkpoint, which replaces all earlier records. The checkpoint or its snapshot must contain the promise and
- * the votes.
+ * Checks a checkpoint, which replaces all earlier records on the disk. It must contain the acceptor's promise, and
+ * every vote that its snapshot does not cover.
  */
 export function judgeCheckpoint(
   logProperties: LogProperties,
@@ -204,8 +204,8 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
-    // Votes may be missing for decided slots and for slots in a snapshot. But a vote that is still there must be
-    // unchanged.
+    // The disk may lack a vote if it has the slot's decided value or a snapshot that covers the slot. But it must never
+    // have a different value in the ballot of the vote.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

@@ -86,8 +86,8 @@ export class LogReplay {
   /** The history hash of all executed slots. */
   #history = emptyHistoryHash;
   /**
-   * Up to two earlier states of the app, the older one first. Each is stored with the operations of all later slots, so
-   * that the state below any of these slots can be computed again.
+   * Up to two saved states of the app, the older one first. Each is stored with the operations of all later slots, so
+   * that the replay can recompute the state before any of these slots.
    */
   #pastStates: { readonly slot: number; readonly savedState: string; readonly operations: (readonly string[])[] }[];
 
@@ -111,8 +111,8 @@ export class LogReplay {
   }
 
   /**
-   * Continues from the state of a replica. This is needed if this dashboard attached during the run, so that earlier
-   * values are unknown.
+   * Continues from a replica's state. This is needed if the dashboard attached in the middle of the run and so does not
+   * know the values of earlier slots.
    */
   resumeFrom({ slot, historyHash, executor, membership }: AppliedState): void {
     this.executeDecidedSlots();
@@ -142,7 +142,7 @@ export class LogReplay {
     this.executeDecidedSlots();
   }
 
-  /** Whether an applied slot cannot be executed, since its value or the value of a lower slot is unknown. */
+  /** Whether the replay is stuck at or below a slot that a replica has applied, because a slot's value is unknown. */
   lacksValues(): boolean {
     return this.nextSlot <= this.highestAppliedSlot();
   }
@@ -200,8 +200,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // A chosen slot that no replica reported as applied is executed once a later slot was applied, or at the end of the
-    // trace. A killed replica may have applied the slot without reporting it.
+    // A chosen slot may have no report that it was applied, since a replica may be killed before it reports. Such a
+    // slot is executed once a later slot was applied, or at the end of the trace.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

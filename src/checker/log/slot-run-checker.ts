@@ -29,7 +29,7 @@ type ProtocolChecker = {
    * reported the message.
    */
   observeRecord(record: NodeRecord, senderLost: boolean): void;
-  /** Called with each process record, before the common part reads it. */
+  /** Called with each process record, before `SlotRunChecker` handles it. */
   observeProcess?(record: ProcessRecord): void;
   /** Called when a node has ended unexpectedly, so that it may have taken unreported steps. */
   observeKill(node: NodeId): void;
@@ -194,14 +194,14 @@ export class SlotRunChecker {
   }
 
   /**
-   * Whether this is the first incarnation in which a hand-started node was found. The node's first reports may arrive
-   * before the record which says that it was found.
+   * For nodes that were started by hand: whether this is the node's first incarnation that the dashboard has seen. Also
+   * true if the node has no `reporting` record yet, since its first reports may arrive before that record.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
 
-  /** Records that a hand-started node was found. Its earlier incarnations are unknown. */
+  /** Handles a `reporting` record: a node that was started by hand was found. Its earlier incarnations are unknown. */
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
@@ -282,8 +282,8 @@ class ProgressChecker {
   }
 }
 
-// Tells whether the cluster is free of faults: all nodes are up and not paused, and the network works. Also measures
-// the time between records. Long gaps hardly count, since the machine may have been asleep.
+// Tracks whether the cluster is free of faults: all nodes are up and not paused, and the network works. Also measures
+// the time between records. A long pause between two records is capped, since the computer may have been asleep.
 
 /**
  * The longest time that a client may wait for an answer, in milliseconds at full pace. An election with all resends

@@ -19,7 +19,7 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Without a quorum, the latest vote, or null if there is none. */
   lastVote: EvidenceRecord | null;
-  /** Number of votes when `lastVote` was recorded. */
+  /** The number of voters up to and including `lastVote`. */
   votesAtLastVote: number;
   /** Whether the leader's own proposal was already checked. */
   isProposalJudged: boolean;
@@ -144,7 +144,10 @@ export class SlotLedger {
   }
 }
 
-/** A plain loop is used, since this runs for every vote and the first candidate is nearly always the right one. */
+/**
+ * Returns the ballot's candidate, or null. Uses a plain loop for speed: this runs for every vote, and the first
+ * candidate nearly always matches.
+ */
 export function candidateAt(history: SlotHistory, ballot: Ballot): Candidate | null {
   for (const candidate of history.candidates) if (compareBallots(candidate.ballot, ballot) === 0) return candidate;
   return null;
@@ -174,7 +177,7 @@ export class ChosenValues {
   /** Configurations of slots below this one are known, because some replica has applied enough slots. */
   #configurationsKnownBelow = 0;
 
-  /** Calls `chose` when the value of a slot is chosen, and again if the votes of the slot are counted again. */
+  /** `onChosen` is called when the value of a slot is chosen, and again if the slot's votes are recounted. */
   constructor(
     private readonly violations: Violations,
     private readonly slots: SlotLedger,

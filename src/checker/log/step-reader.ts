@@ -173,8 +173,8 @@ function judgePromiseSent(
 }
 
 /**
- * Checks which votes a promise reports. Each part must contain only votes of this acceptor, and all parts together must
- * contain every vote from the first slot on.
+ * Checks the votes that a promise lists. A promise may be split into several messages. Each must list only votes that
+ * this acceptor cast, and together they must list all its votes from the promise's first slot on.
  */
 function judgePromiseReport(
   logProperties: LogProperties,
@@ -259,7 +259,10 @@ function judgeHiddenVotes(
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
-/** Whether the value is the chosen one. Acceptors of a broadcast also report decisions that they did not vote for. */
+/**
+ * Whether this is a broadcast and the value is the slot's chosen one. In a broadcast, an acceptor may report a decided
+ * value even if it never voted for it.
+ */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
 
@@ -292,8 +295,8 @@ function judgeVoteSent(
 }
 
 /**
- * Infers a step of the sender from its message, if the report of the step is lost. Messages may be processed in any
- * order.
+ * Infers a step of the sender from the received message. This is needed if the sender's report of the step is lost.
+ * Messages may be processed in any order.
  */
 function inferLostReport(
   logProperties: LogProperties,
@@ -357,11 +360,12 @@ function recordDecisionTexts(logProperties: LogProperties, first: Slot, proposal
   }
 }
 
-// Protocol events. Events of two nodes arrive in no particular order.
+// Protocol events. The events of different nodes arrive in no particular order.
 
 export function readProtocolEvents(logProperties: LogProperties, record: ProtocolEventsRecord): void {
   const { facts } = record;
-  // Events in the record of a start describe the content of the disk. They were already checked when they were written.
+  // When a node starts, its record lists the content of its disk as events. These were already checked when the node
+  // wrote them.
   const isStart = facts.some(({ type }) => type === 'booted');
   for (const fact of facts) readProtocolEvent(logProperties, record, fact, isStart);
 }

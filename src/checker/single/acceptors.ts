@@ -1,7 +1,7 @@
 /**
- * The records about each decree. Votes and promises are kept for the latest 512 decrees, and decided values for the
- * latest 100,000, so agreement and integrity are checked throughout a long run. After a restart, an acceptor's promises
- * in older decrees are not checked.
+ * Stores what the records show about each decree. Votes and promises are kept for the latest 512 decrees, so a
+ * restarted acceptor's promises are checked only in these. Decided values are kept for the latest 100,000 decrees, so
+ * agreement and integrity are checked throughout a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../violations.js';
@@ -18,7 +18,8 @@ export type AcceptorHistory = {
   /** The accepted proposal with the highest ballot. */
   accepted: ValueWithEvidence<Proposal> | null;
   /**
-   * The highest ballot of promises and votes that others received, although the acceptor itself reported none of them.
+   * The highest ballot in this acceptor's unreported promises and votes. The acceptor's own reports of them are lost,
+   * so the checker knows them only from the messages that other nodes received.
    */
   highestUnreportedBallot: (ValueWithEvidence<Ballot> & { readonly incarnation: number }) | null;
   /** The content of the disk at the latest restart; null before the first restart. */
@@ -28,8 +29,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor wrote a promise that was too low. If the same step also sends the promise, no
-   * second violation is reported.
+   * The latest step in which the acceptor persisted a promise lower than an earlier one. It is kept so that sending
+   * this promise in the same step does not count as a second violation.
    */
   lastViolatingStep: EvidenceRecord | null;
 };

@@ -115,7 +115,7 @@ export function judgeBallot(
   return null;
 }
 
-/** Counts the vote of an acceptor that may vote. */
+/** Counts a vote. The caller has checked that the acceptor is allowed to vote. */
 export function countVote(
   violations: Violations,
   history: DecreeHistory,
@@ -285,8 +285,8 @@ function compareReports(a: Proposal | null, b: Proposal | null): number {
 }
 
 /**
- * Whether the received promises allow this value. They do if, in some quorum of them, either no promise reports a
- * proposal, or the report with the highest ballot has this value.
+ * Whether the received promises allow this value. They do if they contain a quorum in which either no acceptor has
+ * accepted anything, or the accepted proposal with the highest ballot has this value.
  */
 function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
   let cut: Proposal | null = null;
@@ -307,8 +307,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Reasons for an unknown verdict, by decree and value: no record shows who submitted the value, but a lost record
-   * may.
+   * Reasons for an unknown verdict, by decree and value. Each is about a value whose submission appears in no record,
+   * but might have been in a lost one.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */
@@ -341,5 +341,5 @@ export class ValidityChecker {
   }
 }
 
-/** Number of untraceable values that are reported. They are enough to make the verdict unknown. */
+/** At most this many values with an unknown submitter are listed. Even one makes the verdict unknown. */
 const untraceableValuesMax = 16;

@@ -114,8 +114,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // The promises and votes of a node that has lost its first disk are not compared, since the node may not vote at
-    // all. `#send` reports a violation if it does.
+    // A node that has lost its original disk must not vote at all, so its promises and votes are not checked here.
+    // `#send` reports a violation if it sends any.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
@@ -251,7 +251,7 @@ export class DecreeStepReader {
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });
   }
 
-  /** Records a vote. It counts only if the acceptor has its first disk (`seated`). */
+  /** Records a vote. The vote counts only if `seated` is true, that is, if the acceptor still has its original disk. */
   #vote(history: DecreeHistory, node: NodeId, seated: boolean, proposal: Proposal, record: StepRecord): void {
     const ballot = judgeBallot(this.violations, history, proposal, record);
     if (ballot !== null && seated && this.violations.acceptors.has(node)) {
@@ -267,7 +267,10 @@ export class DecreeStepReader {
     return this.#starts.get(node)?.canVote ?? true;
   }
 
-  /** Whether the sender could vote in that incarnation. If its start was not reported, the answer is true. */
+  /**
+   * Whether the sender was allowed to vote in the incarnation that sent this message. True if the start of that
+   * incarnation was not reported.
+   */
   #couldVoteThen({ from, incarnation }: MessageKey): boolean {
     const start = this.#starts.get(from);
     return start === undefined || start.record.incarnation !== incarnation || start.canVote;
