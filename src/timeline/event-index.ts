@@ -13,7 +13,9 @@ import { keepNewest } from '../paxos/update.js';
 const defaultIndexSpacing = 8_000;
 /** Number of latest decrees that are remembered for certificates. */
 const latestDecreesMax = 512;
-/** Limit for the events that change the state of the cluster. The limit bounds the memory in a run of several days. */
+/**
+ * Maximum number of remembered events that change the cluster's state. It bounds the memory in a run of several days.
+ */
 const clusterStateEventsMax = 10_000;
 
 type DecreeIndexEntry = {
@@ -136,7 +138,7 @@ export class Milestones {
   #configured = -1;
   #decisionUnit: DecisionUnit = 'decree';
   readonly #decided = new Set<Decree>();
-  /** Whether fault settings were reported before. The first ones are not a change. */
+  /** Whether a record with fault settings has been seen. The first such record is the initial state, not a change. */
   #hasFaults = false;
 
   /** Returns true if the record is a milestone. It must be called for every record in order. */

@@ -235,13 +235,16 @@ export class RecordFeed {
  * one have arrived.
  */
 const windowMinMs = 150;
-/** Maximum time that a record waits. On a busy machine, reports come later, so records wait longer for a while. */
+/**
+ * Maximum time that a record waits to be sorted. When records arrive late, as on a busy machine, the wait grows up to
+ * this limit, and then shrinks again.
+ */
 const windowMaxMs = 1_500;
 const windowGrowth = 1.5;
 const windowDecay = 0.98;
 /**
- * Minimum time between two searches of the buffer, in the time of the run. The batches of many workers arrive one by
- * one, and a search after each batch would be wasteful.
+ * Minimum time between two scans of the buffer, measured by the run's clock. The workers' batches arrive one by one,
+ * and a scan after each batch would be wasteful.
  */
 const releaseIntervalMs = 40;
 
@@ -281,12 +284,15 @@ export class ReorderBuffer {
     else this.#newestAtMs = record.atMs;
   }
 
-  /** If no record arrives for this time, all earlier records have arrived. */
+  /** After this time without a new record, no older record is expected any more. */
   get quietMs(): number {
     return this.#windowMs + windowMinMs / 3;
   }
 
-  /** Releases records that are old enough, or all of them. Records with the same time keep their order. */
+  /**
+   * Releases the records that have waited long enough, or all records if `everything` is set. Records with equal times
+   * keep their order.
+   */
   takeReady(everything: boolean): readonly TraceRecord[] {
     if (!everything && this.#newestAtMs - this.#takenAtMs < releaseIntervalMs) return noRecords;
     this.#takenAtMs = this.#newestAtMs;

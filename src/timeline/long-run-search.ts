@@ -12,9 +12,9 @@ type SearchedTimeline = Pick<
 const slotEventsMax = 25_000;
 
 /**
- * Returns the event of a moment such as "slot 7", "1.r0" or "crashed", or null. For a slot, the function searches the
- * events around that slot. For words, it searches the events that changed the cluster, beginning behind `event`, and
- * then the first `eventsMax` events of the run.
+ * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null. For a slot, it searches the
+ * events around that slot. For other text, it first searches the events that changed the cluster, starting after
+ * `event` and wrapping around. Then it searches the oldest `eventsMax` events that are still kept.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

@@ -82,7 +82,7 @@ type RecordPage = { readonly index: number; readonly records: readonly TraceReco
 
 /** Records on disk. Only their positions in the file are kept in memory. */
 export class DiskRecords implements PastRecords {
-  /** The positions of the records by event. Each page has an array. */
+  /** The position of each event's record in the file, with one array for each page of `pageEvents` events. */
   readonly #places: Uint32Array[] = [];
   /** For each page, the latest time of any record up to the end of that page. */
   readonly #latestMs: number[] = [];

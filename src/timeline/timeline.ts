@@ -94,7 +94,10 @@ export class Timeline {
   #checkpoints: Checkpoint[];
   #nearCheckpoints: readonly Checkpoint[] = [];
   #milestoneEvents: number[] = [];
-  /** The verdict at each event. The reason why nothing is decided is not stored here, but in the views. */
+  /**
+   * The checker's verdict at each event. The verdict's `stuck` field (why nothing is decided) comes from the views
+   * instead.
+   */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
   /** Number of log lines before the newest event. */
@@ -157,7 +160,8 @@ export class Timeline {
 
   momentAt(wanted: number): PastMoment {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
-    // The start lies one event earlier, so that changes by the last event can be marked.
+    // Starts from a checkpoint before `event`, not at it, so that the changes made by `event` itself can be
+    // highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
     // Near checkpoints are kept for only one place in the run, since each checkpoint holds thousands of rows.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
@@ -205,9 +209,9 @@ export class Timeline {
   }
 
   /**
-   * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`). An event
-   * leads to another one by sending the message that caused it. If a client received a result, the event of its request
-   * is included, too. Dropped events are left out.
+   * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`). `senders`
+   * has the event that sent the message which caused a proof event. If a client received a result in a proof event,
+   * `senders` also has the event of the client's request. Dropped events are left out.
    */
   eventsOfEvidence({ evidence }: Violation): EvidenceEvents {
     const proof: number[] = [];
@@ -287,8 +291,8 @@ export class Timeline {
   }
 
   /**
-   * Yields the messages between two events in order. The messages are computed again, and have their latest state,
-   * since later events may change a message.
+   * Yields the messages that were sent between two events, in order. They are computed again from the records. The
+   * function reads on past `end`, since a later event may still change the fate of a message.
    */
   *messagesBetween(begin: number, end: number): Generator<readonly MessageView[]> {
     const start = this.#checkpointBefore(begin);
@@ -318,9 +322,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that explain a decree up to `event`. If `decree` is null, the records explain the latest
-   * decrees. The records begin `marks` index entries before the decree was opened, and there are at most about twice
-   * `eventsMax` of them. Earlier records on which they depend are added. If records are missing, `isComplete` is false.
+   * Returns the records that explain a decree, up to `event`. If `decree` is null, they explain the latest decrees.
+   *
+   * The range of records starts `marks` index entries (see `DecreeIndex`) before the decree was opened, and has at most
+   * twice `eventsMax` records. Earlier records on which the range depends are added. `isComplete` is false if the range
+   * had to be cut.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -329,7 +335,8 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // The beginning matters most for a single decree, and the end for the latest decrees.
+    // If there are too many events, a request for one decree keeps the oldest ones. A request for the latest decrees
+    // (`decree` is null) keeps the newest ones.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

@@ -22,8 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * Numbers of index entries to read before the decree. The second number is used if a value waited long before it was
- * proposed.
+ * How far before a decree the reading starts, in index entries (see `DecreeIndex`). If the first try misses records,
+ * for example because a value waited long to be proposed, the second try starts further back.
  */
 const lookBackIndexEntries = [1, 12] as const;
 
@@ -67,7 +67,7 @@ function certificatesOf(
   return { decree: asked, certificates: decided.length > 0 ? decided : certifier.certificatesFromVotes(asked) };
 }
 
-/** Whether the submission of every value was found. */
+/** Whether the records contained the client's request for every value in the certificates. */
 const hasAllRequests = ({ certificates }: DecreeCertificates): boolean =>
   certificates.every(({ submission, commands }) =>
     commands === undefined ? submission !== null : commands.every(({ call }) => call !== null),

@@ -25,7 +25,7 @@ export type ViewedEvent = {
   readonly nodeLabel: string;
   readonly text: string;
   readonly hasNoLogLine: boolean;
-  /** Whether newer events exist or may still come. */
+  /** Whether this event lies in the past: newer events exist or may still come. */
   readonly isPast: boolean;
 };
 

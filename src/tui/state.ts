@@ -86,7 +86,7 @@ type Overlay =
   | { readonly type: 'page'; readonly content: PageContent; readonly offset: number }
   /** The comparison of two branches of a simulation. */
   | { readonly type: 'ways'; readonly offset: number }
-  /** The certificate of a decree or slot. Null stands for the first slot with two decided values. */
+  /** The page about one slot of the replicated log. */
   | { readonly type: 'slot'; readonly slot: Slot; readonly offset: number }
   | { readonly type: 'certificate'; readonly decree: Decree | null; readonly offset: number };
 
@@ -181,7 +181,7 @@ export type Guide = {
    * new leader.
    */
   readonly firstEvent?: number;
-  /** The targets of the keys ] and [. Absent if the home screen lists them. */
+  /** The targets that the keys ] and [ open. If absent, these keys follow the order of the home screen. */
   readonly neighbours?: { readonly [direction in Direction]: HomeTarget };
 };
 
@@ -269,7 +269,7 @@ export type Scroll =
   | { readonly by: 'match'; readonly direction: Direction }
   /** Puts the cursor on the last line of the page, unless the pane has a cursor. */
   | { readonly by: 'here' }
-  /** Scrolls the page without moving a cursor, as the wheel does. */
+  /** Scrolls the page without moving a cursor, as the mouse wheel does. */
   | { readonly by: 'rows'; readonly rows: number }
   /** Puts the cursor on the item in that row of the pane. Row 0 is the row below the title. */
   | { readonly by: 'row'; readonly row: number }
@@ -306,7 +306,10 @@ export type ScreenCommand =
   | { readonly type: 'leave' }
   | { readonly type: 'quit'; readonly code: number }
   | { readonly type: 'clock'; readonly change: 'run' | 'stop' }
-  /** Advances a simulation until there are `eventCount` events after `fromEvent`. Null means the newest event. */
+  /**
+   * Advances a simulation to `eventCount` events after `fromEvent`. If `fromEvent` is null, counts from the newest
+   * event.
+   */
   | { readonly type: 'advance'; readonly fromEvent: number | null; readonly eventCount: number }
   /** Continues a simulation from that event. The later events are kept as another branch. */
   | { readonly type: 'branch'; readonly fromEvent: number }
@@ -431,7 +434,7 @@ export type ParsedCommand =
       readonly commands: readonly ScreenCommand[];
       /** New settings of the focused pane. The level applies to all panes. */
       readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
-      /** The effect of the key that does the same. */
+      /** The effect of the equivalent key, if the command has one. */
       readonly effect?: KeyEffect;
     }
   | { readonly ok: false; readonly reason: string };
@@ -508,7 +511,6 @@ export function openInput(
   return { ...state, overlay: { type: 'input', ...line, pageBehind: currentListPage(state) } };
 }
 
-/** Whether the diagram is open and has the focus. */
 export const isDiagramFocused = ({ diagram, focus, screen, playView }: State): boolean =>
   diagram.isShown && (screen === 'play' ? playView?.focus === 'diagram' : focus !== 'nodes' && screen === 'run');
 

@@ -291,13 +291,13 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
 // and all earlier records with a lasting effect. A short recording is kept completely.
 
 /**
- * If a recording has fewer records than this, none is dropped. From a longer one, up to twice as many records as needed
- * are kept.
+ * Number of kept records at which dropping begins, so a shorter recording is kept whole. If the time window needs more
+ * records, the limit grows to twice the number needed.
  */
 const keptRecordsMax = 40_000;
 /**
- * Share of the kept records that is reserved for records just before the window. They show which messages are in flight
- * at its start.
+ * Share of `keptRecordsMax` that is reserved for records just before the time window. These records show which messages
+ * are in flight when the window starts.
  */
 const recordsBeforeWindowRatio = 0.25;
 /** Time by which a record may be late, since records arrive in batches. */

@@ -56,8 +56,8 @@ function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
 }
 
 /**
- * Returns a function that creates the mark of an effect. `isLog` matters because a slot of a log contains a batch of
- * commands, while a single decree has one value.
+ * Returns a function that creates the mark of an effect. `isLog` is set for a replicated log, whose slots hold batches
+ * of client commands. In single-decree Paxos, a decree holds one value.
  */
 const paxosMark =
   (isLog: boolean) =>

@@ -29,7 +29,7 @@ export const diagramSizes = {
 } as const;
 
 const rowHeightMin = 36;
-/** If more time than this lies between two moments, they get different rows. */
+/** Two moments get different rows if they are more than this time apart. */
 const rowMergeWindowMs = 5;
 /** Additional height `gap` of the space between two rows, after a wait of at least `ms`. */
 const rowGapsByWait = [

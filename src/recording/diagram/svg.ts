@@ -268,8 +268,8 @@ function arrowTip(outcome: Arrow['deliveryOutcome'], start: Point, end: Point, c
 }
 
 /**
- * Draws the label along the arrow, but never upside down. If several arrows leave one moment, their labels are near the
- * ends.
+ * Draws the label along the arrow, but never upside down. The label is normally near the sender. The arrows of a
+ * message with several receivers all start at one point, so their labels are near the receivers instead.
  */
 function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: BallotFormatter): string {
   const { message, deliveryOutcome: outcome, hasManyReceivers, isDuplicate } = arrow;

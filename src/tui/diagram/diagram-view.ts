@@ -119,7 +119,7 @@ export class DiagramView {
     const stoodAt = this.window.chosen ?? this.window.page(1).items[0] ?? null;
     const diagramNames = this.diagramNamesFor(configuration);
     const holds = rowFilterOf(filter, diagramNames);
-    // In the playground, commands that only set up the game have no sentence, and thus no row.
+    // The playground's setup commands have no sentence, so they get no row.
     const isPlayground = state.screen === 'play';
     const evidence = state.evidence?.steps[state.evidence.index]?.evidence;
     const key = `${level} ${onlySelectedNode ? selected : ''} ${filter} ${state.evidence?.index}`;
@@ -160,7 +160,7 @@ export class DiagramView {
     }
   }
 
-  /** Whether no event came between two ticks of the clock. */
+  /** Whether no log line or message has arrived between the last two changes of `nowMs`. */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
     const { log, messages } = this.#sources;
@@ -210,7 +210,10 @@ export type DiagramLine = {
 };
 
 const timeColumnWidth = 9;
-/** Maximum share of the width that lifelines take. `open` applies after the user has opened all columns. */
+/**
+ * Maximum share of the width that lifelines take: `folded` by default, and `open` once the user has asked for a column
+ * for every node.
+ */
 const lifelinesWidthRatioMax = { folded: 0.55, open: 0.75 } as const;
 /** Preferred share of the width for the lifelines. If all columns fit into it, the sentences get the rest. */
 const lifelinesWidthRatioWanted = 0.42;

@@ -79,7 +79,7 @@ function faultInForceRows(
     fault.type === 'links' && fault.effect.kind === 'hold' ? countMessagesHeldBy(fault, facts.heldMessages) : 0;
   const sentence = `${faultSentence(fault, names)}${waiting === 0 ? '' : ` (${waiting} waiting)`}`;
   const command = faultCommandText(fault, names);
-  // For a partition, sentence and command are the same text, so this text is shown once.
+  // A partition is described by the same text that the user types to set it, so this text is shown only once.
   const words = command === sentence ? '' : command;
   const columns = itemColumns(screenColumns);
   if (widthOf(sentence) + widthOf(words) + 3 <= columns) {
@@ -398,7 +398,7 @@ function ChoiceList({ title, rightText, lines, columns, rows, glyphs }: ChoiceLi
     <Box flexDirection="column" height={rows}>
       <Title name={title} rightText={rightText} columns={columns} glyphs={glyphs} />
       {all.slice(start, start + rows - 1).map((row, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a row is its place on the screen.
+        // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
         <Box key={index} paddingLeft={1}>
           {row}
         </Box>
@@ -435,7 +435,7 @@ function ItemRow({ cells, columns, pointer }: ItemRowProps) {
       </Box>
       {cells.map(({ text, look, width, grows }, index) => (
         <Box
-          // biome-ignore lint/suspicious/noArrayIndexKey: a cell is its place in the row.
+          // biome-ignore lint/suspicious/noArrayIndexKey: cells have no id; the position identifies a cell.
           key={index}
           {...(width === undefined ? {} : { width })}
           flexGrow={grows ? 1 : 0}

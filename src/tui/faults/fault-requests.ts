@@ -104,7 +104,7 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
   };
 }
 
-/** Adds a fault. The new fault replaces the fault `replaced` if both are faults of the network. */
+/** Adds a fault. If both `fault` and `replaced` are network faults, the same request also removes `replaced`. */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
   const sentence = faultSentence(fault, nodesOf(facts));
@@ -142,7 +142,7 @@ export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
   return setNetworkFaults(expectedNetworkFaults(state, facts), { rules: [], groups: [] }, done, 'healing everything');
 }
 
-/** Reverts a change. Returns null if another user has changed the same fault since. */
+/** Reverts a change. Returns null if another user has changed the same fault in the meantime. */
 function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): ScreenCommand | null {
   const doneText = `Undone: ${deed.text}.`;
   if (deed.type === 'network') {
@@ -231,7 +231,8 @@ export const mayUndoChange: Permission = (state, facts) =>
   (state.undoableChanges.length === 0 ? 'There is nothing to undo: no fault was set in this dashboard.' : null);
 
 /**
- * Undoes the last change. If another user has changed the same fault since, nothing is undone, and the footer says so.
+ * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer
+ * says so.
  */
 export function undoLastChange(state: State, facts: RunFacts): Transition {
   const deed = state.undoableChanges.at(-1);

@@ -36,7 +36,7 @@ export function Header({ state, facts, rows }: Props) {
     <Box flexDirection="column" height={rows}>
       {alarm !== null && <Backdrop columns={state.columns} rows={rows} {...alarm} />}
       {lines.map((segments, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a line is its place in the header.
+        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no id; the position identifies a line.
         <SegmentRow key={index} segments={segments} columns={state.columns} look={alarm} />
       ))}
       <Box height={rows - lines.length} paddingLeft={1} overflow="hidden">
@@ -183,8 +183,8 @@ function elapsedText(elapsedMs: number): string {
 }
 
 /**
- * If the report of a node has been missing for this time, the header mentions it. Workers report at least every 50 ms,
- * so this node is paused or broken.
+ * The header mentions a node whose trace records are overdue by this time. Workers send their records at least every 50
+ * ms, so such a node is paused or broken.
  */
 const verdictDelayMaxMs = 1_500;
 
@@ -233,7 +233,7 @@ function isElecting(facts: RunFacts): boolean {
   );
 }
 
-/** Describes the past event on the screen. This text comes before everything else in the header's sentence. */
+/** Describes the past event that the screen shows. The header's sentence starts with this text. */
 function viewedEventText({ viewedEvent }: RunFacts): string {
   const text = `${viewedEvent?.nodeLabel ?? ''} ${viewedEvent?.text ?? ''}`.trim();
   return text === '' ? '' : `${text}. `;

@@ -55,8 +55,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen. `voterCount` is the number of proposers and acceptors. If there is little room, the other nodes
- * lose their full rows first, since the ballots of the voters matter most.
+ * Divides the screen. `voterCount` is the number of proposers and acceptors. If there is little room, learners and
+ * clients are the first to shrink from a row to a small cell, since the voters' ballots matter most.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;
@@ -189,7 +189,7 @@ export function activeViewOf(state: State): ActiveView {
 
 export const yesNoText = ' y/N ';
 
-/** Limits a text to one row on a screen with few rows. */
+/** Returns `rowsMax`, or 1 on a screen with fewer than 20 rows. */
 const rowsMaxOn = ({ rows }: State, rowsMax: number): number => (rows < 20 ? 1 : rowsMax);
 
 export const questionSize = (state: State) => ({

@@ -13,7 +13,7 @@ export function Rows({ rows }: { readonly rows: readonly string[] }) {
   return (
     <Box flexDirection="column">
       {rows.map((text, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a row is its place on the screen.
+        // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
         <Row key={index} text={text} />
       ))}
     </Box>
@@ -74,7 +74,7 @@ export function SegmentRow({ segments, columns, look = null }: Props) {
   return (
     <Box height={1} paddingLeft={1} columnGap={segmentGapWidth}>
       {shown.map((segment, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a text is its place in the row.
+        // biome-ignore lint/suspicious/noArrayIndexKey: segments have no id; the position identifies a segment.
         <Box key={index} flexShrink={index === shown.length - 1 ? 1 : 0}>
           <Text wrap="truncate" {...(look ?? segment.look)}>
             {segment.text}

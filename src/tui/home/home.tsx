@@ -21,7 +21,7 @@ const sectionColumnWidth = 14;
 const nameColumnWidth = 15;
 const homeIntroText = 'Real processes, a key for each fault, and a checker that watches every promise.';
 
-/** How well the entries answer what the user typed. */
+/** The hint for each quality of search result: a close match, a near match, or no match. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
   close: 'The best answer comes first. Enter shows it step by step.',
   near: 'Nothing fits all of these words. The nearest answers come first.',
@@ -48,7 +48,7 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
             </Box>
           )}
           {lines.map((line, index) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: a row is its place on the screen.
+            // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
             <HomeRow key={index} line={line} columns={listColumns - 1} pointer={glyphs.pointer} />
           ))}
         </Box>

@@ -171,8 +171,8 @@ export function openCommandCompletions(
 }
 
 /**
- * Returns the words after the verb that opens this target. The result is null for a target without a name, such as free
- * play.
+ * Returns the argument of the `:` command that opens this target, such as the name of a preset. Returns null for a
+ * target without a name, such as free play.
  */
 function targetArgument(to: HomeTarget): string | null {
   switch (to.type) {
@@ -238,7 +238,7 @@ export function commandUsageFor(text: string): string {
 }
 
 /**
- * Commands that do the same as a key. For each command, the second function returns the reason why the command is
+ * The `:` commands that do the same as a key. Each has the key's effect, and a check that returns why the command is
  * refused now, or null.
  */
 const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = new Map([

@@ -152,12 +152,12 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 }
 
 /**
- * Returns the reason why a slot cannot be explained, or null. The slot list no longer contains the oldest slots, but
- * the kept events may still explain them.
+ * Returns the reason why a slot cannot be explained, or null. An old slot that the slot list has dropped is not
+ * refused, since the timeline may still have its events.
  */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {
-    // A value that a quorum has accepted can be explained, even if no node knows it yet.
+    // A chosen value (accepted by a quorum) can be explained even before any node has learned it.
     const state = slotState(facts.slots.slotAt(slot), facts);
     const isOpen = slot >= facts.slots.firstSlot && state !== 'chosen' && state !== 'decided';
     return isOpen ? `Slot ${slot} is not decided yet${atThisEventText(facts)}.` : null;

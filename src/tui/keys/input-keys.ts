@@ -341,8 +341,8 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
 }
 
 /**
- * Completes the words of a fault: the point and the message of a crash, and the message type after "hold" or "of".
- * Returns null where the name of a node comes next.
+ * Completes a fault command: the crash point and the message type after "crash NODE", and the message type after "hold"
+ * or "of". Returns null where the name of a node comes next.
  */
 function faultWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] | null {
   const configuration = facts.cluster.preset?.configuration;

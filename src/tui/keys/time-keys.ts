@@ -277,7 +277,7 @@ export function parseClockCommand(
       if (rest !== '') return requestRejected(`"${rest}" is not understood.`);
       if (verb === 'now') return unless(mayReturnToPresent, returnToPresent);
       if (facts.clockState === 'running') return requestRejected('The clock is running already.');
-      // If the session has no clock, the command `run` returns to the present.
+      // Only simulations have a clock. In other sessions, `:run` returns to the present.
       return unless(mayToggleClock, facts.clockState === null ? returnToPresent : toggleClock);
     case 'branch':
     case 'compare':
@@ -306,8 +306,8 @@ function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
 const searchedEventsMax = 200_000;
 
 /**
- * Parses a moment, such as a time, an event or words. The search for words starts behind the event on the screen. If
- * nothing is found there, the search starts again at the beginning.
+ * Parses the point in the run to jump to: a time ("2.0s"), an event ("event 120") or words to search for ("crashed").
+ * The search starts after the event on the screen, and wraps around to the start of the run.
  */
 function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedCommand {
   const { events } = facts;

@@ -32,7 +32,7 @@ export function PageView({ page, columns, rows, glyphs }: PageViewProps) {
       glyphs={glyphs}
     >
       {wrappedPageRows(page, columns).map(({ name, text }, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a row is its place on the page.
+        // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
         <PageRowView key={index} name={name} text={text} look={name === null ? textLook : looks.plain} />
       ))}
     </ScrollingRows>
@@ -75,7 +75,7 @@ export function ScrollingRows({ title, head, columns, rows, offset, glyphs, keys
       {head}
       <Box flexDirection="column" paddingTop={1}>
         {shown.map((row, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: a row is its place on the screen.
+          // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
           <Box key={index} paddingLeft={1}>
             {row}
           </Box>

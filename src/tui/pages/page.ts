@@ -94,7 +94,7 @@ export function runPage(state: State, facts: RunFacts): Page {
   };
 }
 
-/** Lists the checked properties if some could not be checked. Otherwise the verdict is enough. */
+/** Lists which safety properties were checked and which were not. Returns no rows if all were checked. */
 function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { preset } }: RunFacts): Page['rows'] {
   if (notChecked.length === 0) return [];
   const level = preset?.trace ?? 'steps';

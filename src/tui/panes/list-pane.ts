@@ -21,7 +21,7 @@ export type PaneOptions = {
   readonly glyphs: Glyphs;
 };
 
-/** What a pane needs if it keeps its newest items in a window and marks the past event on the screen. */
+/** Options of a pane that shows its items through a `ListWindow`, and highlights the items of the viewed past event. */
 export type WindowPaneOptions<Item extends { readonly id: number }> = PaneOptions & {
   readonly window: ListWindow<Item>;
   readonly droppedCount: number;

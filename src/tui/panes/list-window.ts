@@ -36,8 +36,8 @@ export type WindowPage<Item> = {
 };
 
 /**
- * Maximum number of items in a paused window. Each time the user scrolls to the end of the window, newer items are
- * added.
+ * Maximum number of items in a paused window. A paused window grows, since newer items are added whenever the user
+ * scrolls to its end.
  */
 const pausedItemsMax = 50_000;
 
@@ -140,7 +140,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     if (start + by >= (this.#paused?.items.length ?? 0)) this.#extend();
     const held = this.#paused;
     if (held === null) return;
-    const before = held.cursorIndex ?? held.pageEnd - 1; // `#extend` may have dropped older items.
+    const before = held.cursorIndex ?? held.pageEnd - 1; // Read again: `#extend` may have shifted the indexes.
     const at = Math.max(0, Math.min(held.items.length - 1, before + by));
     const pageEnd = Math.min(held.items.length, Math.max(at + 1, Math.min(held.pageEnd, at + pageItems)));
     this.#paused = { ...held, pageEnd, cursorIndex: held.items.length === 0 ? null : at };
@@ -182,8 +182,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Scrolls to the next item that fulfils `hits`, above (-1) or below (1) the last line of the page. Returns false if
-   * there is none.
+   * Scrolls to the next item for which `hits` is true, searching up (-1) or down (1) from the last line of the page.
+   * Returns false if no item matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;

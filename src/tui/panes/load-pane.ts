@@ -19,8 +19,8 @@ export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 
 type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
 /**
- * The load without options. It is small enough for a readable sentence about each slot, and large enough to fill a
- * batch.
+ * The load that runs if the user gives no options. It is large enough to fill a batch, but small enough that the
+ * sentence about each slot stays readable.
  */
 const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
 
@@ -145,7 +145,7 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;
-  // `b starts one` is also shown if clients send the operations of their preset, since these are no load.
+  // `b starts one` is also shown while clients send the operations that the preset lists. These do not count as a load.
   if (load === null) parts.push(...(mayChange ? [{ text: 'b starts one', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;

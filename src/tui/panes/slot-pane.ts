@@ -82,8 +82,8 @@ const labelsWidth = (nodes: readonly NodeView[]): number => nodes.reduce((sum, {
 
 function slotColumnsFor(width: number, facts: RunFacts): SlotColumnWidths {
   const whole = Math.max(labelsWidth(votersOf(facts)), labelsWidth(executorsOf(facts)));
-  // The columns for nodes contain the labels of the nodes. If this leaves too little room for the command, they contain
-  // only the number of nodes.
+  // Two columns list the nodes that accepted and that executed a slot. If these lists would leave too little room for
+  // the slot's command, the columns show only how many nodes did so.
   const nodesWidth = width >= 46 + 2 * whole ? Math.max(9, whole) : 6;
   const slotWidth = Math.max(5, String(facts.slots.lastSlot ?? 0).length + 1);
   return { slotWidth, ballotWidth: 7, nodesWidth, hasExecutedColumn: width >= 50 };
@@ -170,7 +170,6 @@ function paintSlot(
   return `${row}${slotStatePaint[word](stateCell)}${applied}${' '.repeat(Math.max(0, rest))}`;
 }
 
-/** Whether the slot view is open and has the focus. */
 export const isSlotPaneFocused = (state: State, facts: RunFacts): boolean =>
   state.focus === 'eventLog' && areSlotsShown(state, facts) && state.screen === 'run';
 
@@ -208,8 +207,8 @@ export function slotToExplain(state: State, facts: RunFacts): number | null {
 }
 
 /**
- * The state of a slot. 'hole' is an unknown slot below a known one. 'chosen' means that a quorum has accepted the
- * value, even if no node knows it yet.
+ * The state of a slot. 'hole' means that nothing is known about the slot, although a higher slot is in use. 'chosen'
+ * means that a quorum has accepted a value, even if no node has learned this yet.
  */
 type SlotStatus = 'hole' | 'proposed' | 'accepted' | 'chosen' | 'decided';
 

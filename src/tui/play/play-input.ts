@@ -66,8 +66,8 @@ const dashboardVerbs = [
 ];
 
 /**
- * Whether the dashboard handles the command, not the scenario. Both have a verb `start`: the dashboard starts a preset,
- * and the scenario starts a node.
+ * Whether a typed command is meant for the dashboard rather than for the scenario. `start` can be either: followed by
+ * the name of a node, it starts that node; otherwise the dashboard starts a preset.
  */
 function isDashboardCommand(text: string, { commandVerbs, friends }: PlayState): boolean {
   const [verb = '', name = ''] = text.split(' ');

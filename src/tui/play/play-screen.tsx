@@ -117,7 +117,7 @@ type PlayLayout = {
   /** Number of rows below the diagram. These rows show the next step, with the comment of the scenario. */
   readonly nextStepRows: number;
   readonly historyColumns: number;
-  /** Whether the story stands beside the lists. */
+  /** Whether the story (the history of moves) is beside the lists. */
   readonly isSideBySide: boolean;
 };
 

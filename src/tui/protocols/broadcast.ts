@@ -46,7 +46,7 @@ import { titleRow } from '../panes/list-pane.js';
 import { rateText } from '../panes/load-pane.js';
 import { alignLeft } from '../terminal/width.js';
 
-// biome-ignore format: a table is read down its columns.
+// biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(
   [40, 80, 86,   108,   132], [
   [[5,  5,  5,     5,     5], nameColumn],
@@ -57,7 +57,7 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)], // Usually equal to `known`.
+  [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)], // Usually equal to the `known` column.
   [[0, 10, 10,    10,    10], numberColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], numberColumn(...broadcastCells.acked, () => looks.good)],
   [[8,  8,  8,     9,     9], numberColumn(...broadcastCells.learned, () => looks.good)],

@@ -26,7 +26,7 @@ import { lostVoteWarning, type NodePageRows, type ProtocolScreen, proposeValue }
 import { logScreen } from './log.js';
 import type { FaultExample } from '../faults/faults-in-force.js';
 
-// biome-ignore format: a table is read down its columns.
+// biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(
   [  40,   72,   80,   100,   132], [
   [[  5,    5,    5,     5,     5], nameColumn],
@@ -224,8 +224,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * A partition around the node. One side has the node, a proposer and an acceptor; the other side has all other
- * proposers and acceptors.
+ * Returns an example of a partition. One side has `node`, plus a proposer and an acceptor if `node` lacks these roles.
+ * The other side has the remaining proposers and acceptors.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

@@ -32,7 +32,7 @@ import { dim, outcomeSegment, type Glyphs, looks, warn } from '../terminal/look.
 import { logScreen } from './log.js';
 import type { FaultExample } from '../faults/faults-in-force.js';
 
-// biome-ignore format: a table is read down its columns.
+// biome-ignore format: keeps the columns of this table aligned.
 export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>
   columnsByScreen(
   [   40,    80,   100,   120], [

@@ -61,7 +61,7 @@ const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(stateText);
 const stateAndFault = stateAndFaultColumn(stateText);
 
-// biome-ignore format: a table is read down its columns.
+// biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(
   [ 40, 80,   100,   116,   132,   148], [
   [[ 5,  5,     5,     5,     5,     5], nameColumn],
@@ -82,7 +82,7 @@ const columns = columnsByScreen(
   [[ 0,  0, '12+', '12+', '12+', '12+'], faultsColumn],
 ]);
 
-// biome-ignore format: a table is read down its columns.
+// biome-ignore format: keeps the columns of this table aligned.
 const clientColumns = columnsByScreen(
   [   40,    80,   100,   132], [
   [[   5,     5,     5,     5], nameColumn],

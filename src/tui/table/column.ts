@@ -23,15 +23,12 @@ export type Column = {
 
 type ColumnContent = Omit<Column, 'width' | 'grows'>;
 
-/**
- * The width of a column for one size of the screen. 0: the column is left out. '8+': at least 8, and also the remaining
- * width.
- */
+/** The width of a column on one size of screen. 0 hides the column. '8+' means at least 8, plus any width left over. */
 type WidthSpec = number | `${number}+`;
 
 /**
- * Returns a function that computes the columns of a table from the width of the screen. `screens` lists the minimum
- * width for each size of the screen. Each column has a list with its width for each of these sizes.
+ * Returns a function that selects the columns of a table for a screen width. `screens` lists the breakpoints, such as
+ * [40, 72, 80]. Each column has one width for each breakpoint, and the largest breakpoint that fits the screen applies.
  */
 export function columnsByScreen(
   screens: readonly number[],

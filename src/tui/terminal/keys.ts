@@ -39,13 +39,13 @@ const pasteEnd = '\u001b[201~';
 /** Maximum length of a paste. The rest is dropped. */
 const pasteLengthMax = 4_096;
 /**
- * Time after which a single escape character counts as the Esc key. The characters of a sequence follow each other
- * faster.
+ * Time after which a lone escape character counts as the Esc key. Within an escape sequence, the next character arrives
+ * sooner than this.
  */
 const escTimeoutMs = 40;
 /**
- * Time to wait for the rest of a longer sequence. A slow link may split a sequence, and half of a paste marker must not
- * count as keys.
+ * Time to wait for the rest of a longer escape sequence. A slow connection may split a sequence, and half of a
+ * bracketed-paste marker must not be read as key presses.
  */
 const sequenceTimeoutMs = 500;
 /** Maximum length of a sequence. A longer sequence is invalid. */
@@ -158,8 +158,8 @@ export function createKeyReader(): KeyReader {
 const keyPress = (name: string): readonly KeyPress[] => [{ type: 'key', name, text: null }];
 
 /**
- * Parses an escape sequence. Modifiers are ignored, so Ctrl-Up is Up. Alt with a key has no meaning here, and must not
- * count as the key alone.
+ * Parses an escape sequence. Modifiers are ignored, so Ctrl-Up counts as Up. Alt with a character is dropped, so Alt-x
+ * does not count as x.
  */
 function parseEscapeSequence(whole: string): readonly KeyPress[] {
   if (whole.startsWith('\u001b[<')) return parseMouse(whole);

@@ -4,7 +4,10 @@ import { printable } from '../../views/printable.js';
 
 const asciiPattern = /^[\x20-\x7e]*$/;
 
-/** The characters, as in a regular expression, that take one column: ASCII, and the others that the dashboard draws. */
+/**
+ * The characters that take exactly one column, written for a character class of a regular expression: ASCII, and the
+ * symbols that the dashboard draws.
+ */
 export const singleWidthCharacters = '\\x20-\\x7e─│→…–·›▁-█●○►◄▷◁✕┼░┊═';
 const singleWidthPattern = new RegExp(`^[${singleWidthCharacters}]*$`);
 /** Matches escape sequences for colours and styles. */
@@ -108,8 +111,8 @@ type Grapheme = { readonly segment: string; readonly index: number };
 type Graphemes = Iterable<Grapheme> & { containing(index: number): Grapheme | undefined };
 
 /**
- * Characters of one code unit that never combine with each other. The last character is the placeholder of painted
- * rows.
+ * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is the placeholder for painted rows (see
+ * live-panes.tsx).
  */
 const singleCodeUnitPattern = /^[\n\x1b\x20-\x7e\u00b7\u2013\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u2715\ue000]*$/;
 

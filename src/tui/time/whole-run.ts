@@ -18,7 +18,7 @@ export type RunSearch = {
 
 type ItemPredicate<Item> = (item: Item) => boolean;
 
-/** Maximum time of a slice before keys and paints are handled. */
+/** Maximum time for which the search runs before it lets the dashboard handle keys and paint. */
 const workSliceMs = 8;
 
 /** Returns the last match up to an event. The result is null if there is none, or if the search was cancelled. */
@@ -97,7 +97,7 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The first slice ends after one event, since its state may take long to compute.
+  // The first slice ends after one event, since computing the state at the start of the search may already take long.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;

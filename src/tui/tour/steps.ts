@@ -33,7 +33,7 @@ const splitVoteSetup = [
   ...['deliver Amy->Amy accept', 'deliver Ben->Ben accept', 'drop all prepare', 'drop all accept', 'drop all accepted'],
 ];
 
-/** Commands that lead to a duel: Amy's accept and Cal's prepare are in flight to the same node. */
+/** Commands that lead to duelling proposers: Amy's accept and Cal's prepare are in flight to the same node. */
 const duelSetup = [
   ...[
     ...proposeSetup,
@@ -297,7 +297,7 @@ export type TourStep = {
   /** The name of the step on the command line. */
   readonly name: string;
   readonly setup: TourSetup;
-  /** Whether the step continues the moves of the step before. */
+  /** Whether this step continues the previous step's game instead of starting a new one. */
   readonly continues?: true;
   readonly task: string;
   /** The text after the task is done. If several answers are possible, each answer has its own text. */
@@ -337,7 +337,7 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
 
 const ballotRound = (ballot: string): number => Number(ballot.split('.')[0]);
 
-/** Whether the student has begun a ballot by hand, not as a reaction to a rejection. */
+/** Whether the student has started a ballot with the `ballot` command, rather than in reaction to a rejection. */
 const hasManualBallot = ({ playedCommands }: PlayState): boolean =>
   playedCommands.some(({ command }) => command.startsWith('ballot '));
 

@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Returns the step with which each sequence continues. This is the last step that the student opened, or the next one
- * if its task is done.
+ * Returns, for each sequence in `tourTracks`, the step at which the student resumes: the step opened last, or the step
+ * after it if its task is done.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
