@@ -64,8 +64,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event from which to read the history of a decree. This event lies `marksBefore` index entries before
-   * the decree was opened. If `decree` is null, the history covers all recent decrees.
+   * Returns the event at which to start reading the history of a decree: `marksBefore` index entries before the decree
+   * was opened. If `decree` is null, the history covers all recent decrees.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -98,7 +98,10 @@ export class DecreeIndex {
   }
 }
 
-/** Whether later events depend on the record. Such records report which nodes run, their disks and their promises. */
+/**
+ * Whether later events depend on the record. This holds for records about which nodes run, about their disks and about
+ * their promises.
+ */
 function changesClusterState(record: TraceRecord): boolean {
   switch (record.kind) {
     case 'run':

@@ -181,8 +181,8 @@ export class RecordFeed {
   }
 
   /**
-   * Sets a timer that fires when no record has arrived for a while. Each batch postpones this timer, because creating a
-   * new one would take longer than processing the batch.
+   * Sets a timer that fires when no record has arrived for a while. Each batch refreshes the existing timer, since
+   * creating a new timer would take longer than processing the batch.
    */
   #watchForQuiet(): void {
     if (this.#reorder.isEmpty || !this.options.isCompleteWhenQuiet) return;
@@ -228,11 +228,12 @@ export class RecordFeed {
   }
 }
 
-// Sorting by time. Workers report in batches, so an effect may arrive before its cause.
+// Sorting by time. Workers send their records in batches, so the record of a receipt may arrive before the record of
+// the send.
 
 /**
- * Minimum time that a record waits. Workers report every 50 ms, so all records that are this much older than the newest
- * one have arrived.
+ * Minimum time that a record waits to be sorted. Workers send their records every 50 ms, so a record that is this much
+ * older than the newest one should have arrived.
  */
 const windowMinMs = 150;
 /**
@@ -259,8 +260,8 @@ export function* inTimeOrder(records: readonly TraceRecord[]): Generator<TraceRe
 }
 
 /**
- * Whether this is the first or last record of a run. These two records need not wait: the first one contains the
- * labels, and no record follows the last one.
+ * Whether this is the first or last record of a run. These two skip the wait for sorting: the first one is needed at
+ * once for the nodes' labels, and no record follows the last one.
  */
 export const isFirstOrLastRecord = ({ kind }: TraceRecord): boolean => kind === 'run' || kind === 'end';
 

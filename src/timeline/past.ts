@@ -18,7 +18,7 @@ export type PastRecords = {
   add(record: TraceRecord, place: number): void;
   /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
-  /** Returns the same as `recordAt`, but does not read the records around it. */
+  /** Like `recordAt`, but does not read the whole page of records. */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event after this time, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
@@ -27,8 +27,8 @@ export type PastRecords = {
 };
 
 /**
- * When old records are dropped, up to this many are kept because later events depend on them. The first record is
- * always kept.
+ * Maximum number of old records that are kept after the records around them were dropped, because later events depend
+ * on them. The first record of the run is always kept.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -73,8 +73,8 @@ export class MemoryRecords implements PastRecords {
  */
 const cachedPagesMax = 3;
 /**
- * Number of records that are read ahead for a single event. The records that later events depend on often follow each
- * other, for example when nodes start.
+ * Number of records that `singleRecordAt` reads at once. It looks up the records on which later events depend, and
+ * these often follow each other, for example when nodes start.
  */
 const readAheadMax = 200;
 
@@ -155,18 +155,18 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Verdicts. On a live cluster, reports come late, so the number of missing reports changes with almost every event.
-// Therefore this number is stored separately.
+// Verdicts. The checker holds a record back until the records on which it depends have arrived. On a live cluster, the
+// number of these pending records changes with almost every event, so it is stored apart from the verdict.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts without the number of missing reports. */
+  /** The verdicts, stored only when more than the pending records has changed. */
   #changes: VerdictChange[] = [];
   /**
-   * The number of missing reports at each event. Three arrays belong together: the event, the number, and the time of
-   * the oldest record that waits for a missing report.
+   * Three parallel arrays: an event, the number of pending records at this event, and the time of the oldest pending
+   * record.
    */
   #events: number[] = [];
   #pending: number[] = [];

@@ -58,8 +58,8 @@ export type TimelineOptions = {
   readonly recordStore?: StoredRecords | null;
   readonly decreeIndexSpacing?: number;
   /**
-   * Whether the event log and the messages of past events are needed. If they are not needed, no time is spent on
-   * copies of long lists.
+   * Whether the event log and the messages are needed for past events. If not, checkpoints skip copying these long
+   * lists.
    */
   readonly hasPastLists?: boolean;
 };
@@ -163,7 +163,8 @@ export class Timeline {
     // Starts from a checkpoint before `event`, not at it, so that the changes made by `event` itself can be
     // highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // Near checkpoints are kept for only one place in the run, since each checkpoint holds thousands of rows.
+    // The extra checkpoints are kept only near the event that was requested last, since each one holds thousands of
+    // rows.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -231,7 +232,10 @@ export class Timeline {
     return { proof, senders };
   }
 
-  /** Returns the event at which a client started the operation whose result this record has, or null. */
+  /**
+   * If a client receives a result in this record, returns the event at which the client sent the request. Otherwise
+   * returns null.
+   */
   #requestEvent({ node, effects }: StepRecord, last: number): number | null {
     const result = effects.find(({ type }) => type === 'respond');
     if (result?.type !== 'respond') return null;
@@ -271,7 +275,7 @@ export class Timeline {
     return this.#records.recordAt(event)?.atMs ?? 0;
   }
 
-  /** Returns an earlier event with a checkpoint. Reading can start there. */
+  /** Returns the event of the nearest earlier checkpoint, from which records can be replayed. */
   checkpointEventBefore(event: number): number {
     return this.#checkpointBefore(Math.max(this.discarded, event - 1)).event;
   }
@@ -344,8 +348,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the records of that time, and the earlier records on which they depend. For a short run, returns all
-   * records.
+   * Returns the records from `fromMs` to `toMs` with a margin on both sides, and the earlier records on which they
+   * depend.
    */
   recordsAround(fromMs: number, toMs: number): Iterable<TraceRecord> {
     const begin = Math.max(

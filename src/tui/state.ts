@@ -42,7 +42,7 @@ export type InputLine = {
   /** Position of the cursor in characters, from 0. */
   readonly cursor: number;
   readonly problem: string | null;
-  /** The list that is open behind the input line. The list is visible again after the input line is closed. */
+  /** The list that the input line covers. The list is visible again after the input line is closed. */
   readonly pageBehind: ListPage | null;
   /** The current fault that the typed fault replaces. */
   readonly replacedFault: Fault | null;
@@ -56,7 +56,10 @@ export type Page = {
    * whole width, so that the text can be copied in one piece.
    */
   readonly rows: readonly { readonly name: string | null; readonly text: string }[];
-  /** Finished lines that replace the rows. `offset` is the number of lines above the screen. */
+  /**
+   * Preformatted lines that are shown instead of `rows`. `offset` is the number of lines that have scrolled off the
+   * top.
+   */
   readonly lines?: readonly string[];
   readonly offset?: number;
 };
@@ -105,10 +108,10 @@ export type EventLogSettings = ListSettings & {
   readonly showTimes: boolean;
 };
 
-/** Settings of the slot view, which stands in place of the log. Its filter and search are those of the log. */
+/** Settings of the slot view, which replaces the event log and shares its filter and search. */
 type SlotSettings = { readonly isShown: boolean; readonly follow: boolean };
 
-/** Settings of the space-time diagram, which stands in place of log and messages. */
+/** Settings of the space-time diagram, which replaces the event log and the messages. */
 type DiagramSettings = {
   readonly isShown: boolean;
   readonly follow: boolean;
@@ -139,8 +142,8 @@ export type UndoableChange =
   | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId };
 
 /**
- * Requested faults that the records may not show yet, in the order of the requests. `previousFaultSettings` are the
- * faults before the first request.
+ * Fault settings that were requested, but that the records may not show yet. `expectedFaults` has one entry for each
+ * request, in order. `previousFaultSettings` are the settings before the first request.
  */
 export type PendingFaults = {
   readonly previousFaultSettings: FaultSettings | null;
@@ -166,19 +169,18 @@ export type Tour = {
  * screen explain each step.
  */
 export type Guide = {
-  /** The title that stands before the number of the step. */
+  /** The title, shown before the number of the step. */
   readonly title: string;
   /** The steps. There is at least one. */
   readonly steps: readonly GuideStep[];
   readonly index: number;
   /**
-   * Whether this is a lecture. Only quitting ends a lecture, so that a teacher cannot end it by mistake with another
-   * key.
+   * Whether this is a lecture. Only quitting ends a lecture, so that a teacher cannot leave it by a wrong key press.
    */
   readonly isLecture: boolean;
   /**
-   * The last event that only sets up the cluster. Up to this event, the diagram shows only turning points, such as a
-   * new leader.
+   * The last event of the cluster's setup. Up to this event, the diagram shows only turning points, such as a new
+   * leader.
    */
   readonly firstEvent?: number;
   /** The targets that the keys ] and [ open. If absent, these keys follow the order of the home screen. */
@@ -497,8 +499,8 @@ export function currentListPage({ overlay }: State): ListPage | null {
 }
 
 /**
- * Opens an input line above the open list. The line contains `proposed`, a suggestion that Enter accepts. On the home
- * screen, it contains the current filter, which applies while the user types.
+ * Opens an input line on top of the open list. The line is prefilled with `proposed`, which Enter accepts. On the home
+ * screen, it is prefilled with the current filter, which applies while the user types.
  */
 export function openInput(
   state: State,

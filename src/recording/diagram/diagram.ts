@@ -118,7 +118,7 @@ class DiagramBuilder {
    * window.
    */
   readonly #inFlight = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
-  /** Messages that arrived or were lost, kept for later copies. */
+  /** Messages that arrived or were lost. They are kept in case a duplicate arrives later. */
   readonly #ended = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
 
   constructor(
@@ -195,7 +195,7 @@ class DiagramBuilder {
     });
   }
 
-  /** Adds a message that the receiver lost, refused or holds. */
+  /** Adds the arrow of a message that was lost, or that the receiver refused. */
   #addLoss({ node, atMs }: NodeEvent, key: MessageKey, deliveryOutcome: 'lost' | 'refused', moment: number): void {
     const open = this.#inFlight.get(messageKeyText(key));
     if (open === undefined) return; // The sender is not in the diagram, or its record is missing.
@@ -300,7 +300,7 @@ const keptRecordsMax = 40_000;
  * are in flight when the window starts.
  */
 const recordsBeforeWindowRatio = 0.25;
-/** Time by which a record may be late, since records arrive in batches. */
+/** Maximum time by which a record may be out of order in the recording, since workers send records in batches. */
 const lateRecordToleranceMs = 5_000;
 
 export class TimeWindowRecords {
@@ -339,8 +339,8 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The last dropped record of each node is kept as a marker. Its sequence number tells the sorting by cause that it
-    // need not wait for earlier records of this node.
+    // The last dropped record of each node is kept as a marker. Its sequence number tells `CausalOrder` not to wait for
+    // the node's earlier records.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

@@ -35,7 +35,7 @@ function arrowsByMoment(arrows: readonly Arrow[], momentOf: (arrow: Arrow) => nu
 const participantLine = ({ label, roles }: Lifeline): string =>
   `  participant ${label} as ${label} ${roles.join(' and ')}`;
 
-/** Returns the line for a message. The line stands at the time when the message arrived or was lost. */
+/** Returns the Mermaid line for a message. The line is placed at the time when the message arrived or was lost. */
 function arrowLine(
   { from, to, message, deliveryOutcome, isDuplicate }: Arrow,
   label: (node: number) => string,

@@ -31,7 +31,7 @@ export const diagramSizes = {
 const rowHeightMin = 36;
 /** Two moments get different rows if they are more than this time apart. */
 const rowMergeWindowMs = 5;
-/** Additional height `gap` of the space between two rows, after a wait of at least `ms`. */
+/** Extra space between two rows: `gap` is added if at least `ms` have passed between them. */
 const rowGapsByWait = [
   { ms: 1_000, gap: 44 },
   { ms: 100, gap: 30 },

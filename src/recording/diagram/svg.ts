@@ -201,7 +201,10 @@ type Point = { readonly x: number; readonly y: number };
 type Line = { readonly start: Point; readonly end: Point };
 
 const labelCharactersMax = 34;
-/** Distance of the ends of arrows from the middle of a box. Arrows arrive above the middle and leave below it. */
+/**
+ * Vertical distance between the end of an arrow and the middle of a box. Arrows arrive above the middle and leave below
+ * it.
+ */
 const arrowEndOffset = 3;
 /** Length of the arrow of a lost message, as a part of the complete distance. */
 const lostArrowLengthRatio = 0.8;
@@ -355,7 +358,7 @@ function boxElements({ moments, arrows }: Diagram, layout: SvgLayout): readonly 
   return moments.flatMap(({ node, marks }, index) => {
     const at = { x: layout.nodeX(node), y: layout.momentY(index) };
     if (marks.length > 0) return [boxElement(marks, at.x, at.y)];
-    // A message that was lost on the way to this node is not an event of the node, so it has no point.
+    // A message that was lost on its way to this node is not an event of the node, so it gets no dot on the lifeline.
     return touched.has(index) ? [element('circle', { cx: at.x, cy: at.y, r: 2.5, fill: colours.ink })] : [];
   });
 }

@@ -65,7 +65,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const room = diagramPageRows(rows, chosen !== null);
   const page = window.page(room);
   const layout = configuration === undefined ? null : cachedDiagramLayout(state, facts, view, configuration, width);
-  // In the playground no node waits until a certain time, so there are no lines about waiting nodes.
+  // The playground has no running clock, so it gets no lines about waiting nodes.
   const newest = window.follows && state.screen !== 'play' ? page.items.at(-1) : undefined;
   const waiting = layout === null || newest === undefined ? [] : waitingLines(newest, layout, facts);
   const drawnRows =

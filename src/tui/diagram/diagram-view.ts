@@ -45,8 +45,8 @@ const skippedPaintsMax = 6;
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
 /**
- * After a flood of events, the diagram adds the skipped events when this number of paints has passed without a new
- * flood.
+ * After a flood of events, the diagram waits for this many paints without a new flood. Then it adds the events that it
+ * skipped.
  */
 const calmPaintsBeforeCatchUp = 12;
 

@@ -187,8 +187,8 @@ export const faultKinds: readonly FaultKindRow[] = [
 ];
 
 /**
- * Kinds of faults for hosted programs. Planned crashes and lying disks are left out, since a hosted program can only be
- * killed, and its disk is a folder.
+ * Names of the fault kinds that are not offered for hosted programs: planned crashes and lying disks. A hosted program
+ * can only be killed, and its disk is a plain folder.
  */
 const nodeFaultKindNames: ReadonlySet<string> = new Set(nodeFaultPanelLines.flat().map(([name]) => name));
 const hostedFaultKinds = faultKinds
@@ -259,8 +259,8 @@ function HeldMessages({ page, state, facts, rows, glyphs }: ListProps & { readon
 }
 
 /**
- * The heading of the list. For a past event, the heading does not say "for you", since messages can be released only in
- * the present.
+ * The heading of the list. At a past event it does not say "until you deliver them", since messages can be released
+ * only in the present.
  */
 function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string {
   const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you deliver them';

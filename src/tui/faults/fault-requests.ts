@@ -80,7 +80,10 @@ export function pendingFaultsAfter(
   };
 }
 
-/** Whether the records already show the faults of the last request. If so, all later changes come from other users. */
+/**
+ * Whether the records already show the faults of this dashboard's last request. If so, any later change comes from
+ * another user.
+ */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);
   return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));
@@ -169,7 +172,7 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
 
 const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
-/** Requests these network faults. A request that changes nothing cannot be undone. */
+/** Requests these network faults. A request that changes nothing is not added to the undo history. */
 function setNetworkFaults(before: NetworkFaults, after: NetworkFaults, doneText: string, text: string): ScreenCommand {
   const { rules, groups } = after;
   const undoableChange: UndoableChange = { type: 'network', text, before, after };

@@ -171,8 +171,8 @@ const linkEffectTexts: { readonly [kind in Exclude<FaultEffect['kind'], 'loss'>]
 };
 
 /**
- * Texts of the faults that name this node, cuts and partitions first. Faults that affect all links are shown in the
- * header instead.
+ * Texts for the network faults that name this node. Cut links and partitions come first. Faults that affect all links
+ * are shown in the header instead.
  */
 export function linkFaultTexts(node: NodeView, facts: RunFacts): readonly string[] {
   const faults = listNetworkFaults(networkFaultSettings(facts)).filter((fault) => affectsNode(fault, node));

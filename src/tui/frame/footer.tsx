@@ -61,7 +61,7 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   // first.
   const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
   const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
-  // After a decision, the next keys are those that explain the decision or open the next decree.
+  // After a decision, the keys that explain it or open the next decree move to the front.
   const isDecided =
     currentListPage(state) === null &&
     facts.viewedEvent === null &&

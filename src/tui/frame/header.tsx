@@ -189,14 +189,14 @@ function elapsedText(elapsedMs: number): string {
 const verdictDelayMaxMs = 1_500;
 
 /**
- * For this time after the start of a run, a missing leader is normal. The header then says that a leader is being
+ * Time after the start of a run during which a missing leader is normal. The header then says that a leader is being
  * elected. At a slow pace, the time is longer.
  */
 const electionGraceMs = 10_000;
 
 /**
- * Whether the checker has waited so long for the report of a node that the header mentions it. Until this report
- * arrives, later events cannot be checked.
+ * Whether the checker has waited so long for a node's trace records that the header mentions it. Later events cannot be
+ * checked until these records arrive.
  */
 function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
   return verdict.pendingSinceMs !== null && elapsedMs - verdict.pendingSinceMs > verdictDelayMaxMs;

@@ -197,7 +197,7 @@ export const questionSize = (state: State) => ({
   rowsMax: rowsMaxOn(state, 3),
 });
 export const noticeSize = (state: State) => ({ columns: state.columns - 1, rowsMax: rowsMaxOn(state, 3) });
-/** The size for the message about a mistake in the input: as many rows as it needs, up to four. */
+/** The room for an error message about the typed input: as many rows as it needs, up to four. */
 export const problemSize = (state: State) => ({ columns: state.columns - 1, rowsMax: rowsMaxOn(state, 4) });
 
 /** Number of rows that the footer takes. The other parts of the screen share the remaining rows. */

@@ -86,7 +86,7 @@ export function SegmentRow({ segments, columns, look = null }: Props) {
 }
 
 const segmentGapWidth = 2;
-/** Minimum width of a truncated text. A shorter part would say nothing. */
+/** Minimum width of a truncated text. Anything shorter would be meaningless. */
 const truncatedTextWidthMin = 16;
 
 /** Selects the segments that fit. The first segment is always shown. The last one may be cut if it is too wide. */

@@ -228,7 +228,7 @@ export const commandUsage: readonly string[] = [
 
 export const commandVerbs: readonly string[] = [...new Set(commandUsage.map((form) => form.split(' ')[0] ?? ''))];
 
-/** The syntax of the typed command. While many commands are possible, only their first words are returned. */
+/** Returns the syntax of the typed command. If no form or more than three forms match, returns only a list of verbs. */
 export function commandUsageFor(text: string): string {
   const typed = text.trimStart();
   const [verb = ''] = typed.split(/\s/);

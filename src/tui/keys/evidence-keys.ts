@@ -123,8 +123,8 @@ export function showCertificate(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Returns the decree that a certificate should explain. On the page of a violation, returns null, which stands for the
- * decree with two decided values.
+ * Returns the decree that a certificate should explain. Returns null on the page of a violation; the certificate then
+ * explains the decree in which two values were decided.
  */
 function decreeToExplain(state: State, facts: RunFacts): Decree | null {
   if (state.overlay?.type === 'violation') return null;
@@ -145,7 +145,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
     const decrees = decreeRangeOf(message);
     if (decrees !== null) return decreeNumber(decrees.first);
   }
-  // If a node has learned a value without a message, only the sentence of the row names the slot.
+  // A node may learn a decision without a message. Then the slot's number is found only in the sentence of the row.
   const [, told] = /\bslots? (\d+)/.exec(selectedRow?.row.lines.map(({ text }) => text).join(' ') ?? '') ?? [];
   if (told !== undefined) return decreeNumber(Number(told));
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);

@@ -1,4 +1,4 @@
-/** Keys for faults: on the run, on the faults panel, and on the list of held messages. */
+/** Keys for faults. They work on the screen of a run, in the faults panel, and in the list of held messages. */
 import { nodesOf, type RunFacts } from '../facts.js';
 import {
   faultCommandExample,

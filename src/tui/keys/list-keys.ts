@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether a guide is open and the user has chosen no row of its diagram. Then Enter does the same as Space, since Enter
- * has opened the guide.
+ * Whether a guide is open and the user has chosen no row of its diagram. Enter then does the same as Space, because
+ * Enter is the key with which the user opened the guide.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;

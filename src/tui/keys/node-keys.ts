@@ -131,7 +131,10 @@ function withSelectedNode(request: (node: NodeView) => ScreenCommand): KeyEffect
   };
 }
 
-/** Restarts the selected node. If the node would forget something on which others rely, asks the user first. */
+/**
+ * Restarts the selected node. Asks the user first if the disk is to be wiped, or if an acceptor would lose state on
+ * which other nodes rely.
+ */
 function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Transition {
   const node = nodeOf(facts, state.selected);
   if (node === null) return transitionTo(state);

@@ -212,7 +212,7 @@ export function quitDashboard(state: State, facts: RunFacts): Transition {
 
 const interruptExitCode = signalExitCodes.SIGINT;
 
-/** Handles Ctrl-C. Like quitting, this may ask a question. A second Ctrl-C quits without an answer. */
+/** Handles Ctrl-C. Like quitting, it may ask for confirmation. A second Ctrl-C then quits at once. */
 export function interruptDashboard(state: State, facts: RunFacts): Transition {
   const isAsking = state.overlay?.type === 'question' && state.overlay.interruptMeansYes;
   if (isAsking || state.screen === 'closing' || state.screen === 'play')
@@ -235,7 +235,10 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
   return leaveRun(state, facts, `start ${targetName(to)}`, { type: 'open', to });
 }
 
-/** After a question, the key for the next target first shows the same run with one rule missing. */
+/**
+ * The footer hint for the key `]` while a question is open. This key first shows the same run with one rule of Paxos
+ * removed, and later the next question.
+ */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
   if (next?.type !== 'question') return null;
@@ -253,7 +256,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
   if (next === null) return transitionTo(state);
   if (next.type === 'step' && direction === 1 && continuesGame(state, next.name))
     return transitionTo(withTourStep({ ...state, openedTarget: next }, next.name, next.film));
-  // A step of the tour or a challenge is easily started again, so its processes end without a question.
+  // A tour step or a challenge is easy to start again, so its processes are ended without asking the user.
   return openedTarget.type === 'step'
     ? transitionTo(state, { type: 'open', to: next })
     : switchToTarget(state, facts, next);
@@ -263,7 +266,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
     return { state: withFooterNotice(state, 'This is a lecture: only q ends it.', 'info'), commands: [] };
-  // In the tour and in challenges, users often restart or continue. So they are not asked about unsaved moves.
+  // In the tour and in challenges, users often restart a step or go to the next one. So opening a target from there
+  // does not warn about unsaved moves.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {
@@ -280,9 +284,9 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the next target of the same kind, for the keys `]` and `[`. Its place in a section of the home screen
- * determines the order. If several sections list the running target, this is the section from which the user opened it,
- * or else the last one, since only the last section has all steps of the tour.
+ * Returns the next or previous target of the same kind, for the keys `]` and `[`. The order is that of a section of the
+ * home screen. If several sections list the running target, the section from which the user opened it is used. Failing
+ * that, the last of them is used, since only that one lists all steps of the tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

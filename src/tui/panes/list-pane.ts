@@ -124,8 +124,8 @@ export function listTitleParts(
 }
 
 /**
- * The number of items, and whether older items may be missing. No item is missing after a filter has read the whole
- * run.
+ * Formats the number of items, with a note if older items may be missing. The count is complete once a filter has
+ * searched the whole run.
  */
 export function listCountText(
   { itemNoun, matchCount, droppedCount, olderItems }: ListView,

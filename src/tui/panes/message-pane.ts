@@ -144,8 +144,7 @@ function paintMessage(
 }
 
 /**
- * Makes the message of the event on the screen visible. If the message was sent long before, it stands in the first
- * row.
+ * Keeps the message of the viewed event visible. If this message has scrolled off the top, it replaces the first row.
  */
 function withHighlightedMessage(
   items: readonly MessageView[],

@@ -28,9 +28,8 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if the pane contains no further match.
  *
- * While the screen shows a past event, this function finds no messages, and the whole run is searched instead. The
- * reason is that the pane shows the fate of each message at that event, while the user may search for a later fate,
- * such as "lost".
+ * At a past event, a search in the message pane always returns false, so that the whole run is searched instead. The
+ * pane shows each message's fate as of that event, but the user may be searching for a later fate, such as "lost".
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -79,7 +78,7 @@ function findMatchInPane(store: Store, pane: LivePane, direction: Direction): bo
 // Searches the whole run for lines and messages that the pane has dropped. If the search finds one, the screen goes to
 // its event.
 
-/** A search: the items, the event at which it starts, and the way in which the screen shows a match. */
+/** The plan of a search: which items to read, at which event to start, and how to show a match. */
 type RunSearchPlan<Item> = {
   readonly readItems: ReadItems<Item>;
   readonly startEvent: number;
@@ -184,7 +183,7 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // The search begins with the oldest event in the pane, since the pane may have dropped some lines of this event.
+  // The search includes the oldest event in the pane, since the pane may have dropped some lines of this event.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 

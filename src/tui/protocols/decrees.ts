@@ -84,8 +84,8 @@ function assignedRoleLook({ hasAssignedRole }: NodeView) {
 }
 
 /**
- * The look of the accepted value. If the node has not accepted a value, the cell is dim, since it can only show the
- * request of a client.
+ * The look of the "accepted" cell. It is dim if the node has accepted nothing. The cell is then empty, or shows the
+ * value that a client asks for.
  */
 function acceptedProposalLook({ acceptedProposal }: NodeView) {
   return acceptedProposal === null ? looks.dim : looks.plain;

@@ -80,7 +80,10 @@ export const faultsColumn = textColumn(
   () => looks.warn,
 );
 
-/** A column with one word for the state of the node. If the node is up and waits, the column says for what it waits. */
+/**
+ * A column with one word for the state of the node. If the node is up but waiting, the column says what it is waiting
+ * for.
+ */
 export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   textColumn(
     'state',
@@ -122,7 +125,7 @@ function processLook(node: NodeView): Look {
   }
 }
 
-// Texts and characters for the state of a node. They are needed, since colour must never be the only sign.
+// Texts and characters for the state of a node, so that no state is shown by colour alone.
 
 /**
  * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` leads at a

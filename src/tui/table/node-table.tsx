@@ -79,7 +79,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
 
 /** Width of the pointer, the state character and a space. */
 const marginWidth = 3;
-/** Minimum width for names. Clients that users start have longer names than this. */
+/** Minimum width of the name column. The column grows for longer names, such as those of clients that users start. */
 const nameWidthMin = 5;
 
 const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () => looks.dim };

@@ -1,7 +1,7 @@
 /**
- * The look of text, by its meaning. Each look exists as props of Ink's <Text>, as in <Text
- * {...looks.warn}>paused</Text>, and as a function for rows that are painted without Ink. The colours can be read on
- * white and on black. Colour is never the only sign, so nothing is lost without it.
+ * Text styles ("looks"), named by their meaning. Each look exists in two forms: as props for Ink, as in `<Text
+ * {...looks.warn}>paused</Text>`, and as a function for rows that are painted without Ink. The colours are readable on
+ * white and on black. No information is shown by colour alone.
  */
 import type { Outcome } from '../../views/outcome.js';
 import chalk from 'chalk';

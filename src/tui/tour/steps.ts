@@ -60,7 +60,7 @@ const noMessagesHint = ({ playState }: TourScreenState): string | null =>
     ? 'No message is in flight. Press u to undo the last move, or S to begin again.'
     : null;
 
-/** A hint if no message is in flight after Cal has proposed; else null. */
+/** Returns the hint that no message is in flight, but only after Cal has proposed; else null. */
 const noMessagesHintForCal = (seen: TourScreenState): string | null =>
   findFriend(seen, 'Cal')?.ballotProgress === null ? null : noMessagesHint(seen);
 
@@ -281,8 +281,8 @@ export type TourScreenState = {
 
 type TourSetup =
   /**
-   * A playground in which these commands have already been played. One of `possibleBugs` is active, and the screen does
-   * not say which.
+   * A playground in which these commands have already been played. If `possibleBugs` is given, one of these bugs is
+   * active, and the screen does not say which.
    */
   | { readonly type: 'play'; readonly commands: readonly string[]; readonly possibleBugs?: readonly BugName[] }
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };

@@ -87,7 +87,7 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
     return withScreenSize({ ...state, tour: null, reachedTourSteps }, state.columns, state.rows + state.tourRows);
   }
   const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
-  // The keys in the task's text work only on a screen that was just opened, so the screen is reset.
+  // The task names keys that assume the initial focus and panes, so these are reset.
   const fresh: State = {
     ...state,
     tour,
@@ -115,7 +115,7 @@ export function nextStepTarget(
 
 const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
 
-/** Whether that step would continue the student's current moves. */
+/** Whether the step `name` would continue the student's current game instead of starting a new one. */
 export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
   screen === 'play' && tour?.isDone === true && findStep(name)?.continues === true;
 
