@@ -74,14 +74,14 @@ export class DecreeIndex {
     return Math.max(0, Math.min(opened - this.spacing, last) - marksBefore * this.spacing);
   }
 
-  /** Returns the last index entry before an event. */
+  /** Returns the event of the last index entry at or before `event`. */
   indexedEventBefore(event: number): number {
     return this.spacing * Math.max(0, Math.floor(event / this.spacing));
   }
 
   /**
-   * Returns the earlier events on which the events after `begin` depend. The list is complete if `begin` is an index
-   * entry.
+   * Returns the events up to `begin` on which later events depend. The list is complete only if `begin` is the event of
+   * an index entry.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

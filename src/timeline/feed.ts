@@ -39,8 +39,8 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * With this `recordsMax`, the checkpoints need some 400 MB. Older records are dropped, since the recording contains
-   * them. The checkpoints are far apart, so that they do not slow down a flood of records.
+   * With this `recordsMax`, the checkpoints take about 400 MB. Older records are dropped from memory, but remain in the
+   * recording. Checkpoints are far apart, so that taking them does not slow the dashboard down in a flood of records.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -144,8 +144,8 @@ export class RecordFeed {
     if (this.#closed) return;
     const until = performance.now() + foldTimeSliceMs;
     try {
-      // Each slice processes at least some records, even if a busy machine uses up its time before the first check of
-      // the clock.
+      // `do ... while` guarantees progress: on a busy machine, the slice's time may be over before the first record is
+      // processed.
       do {
         this.#foldSome();
         this.#foldInOrder(this.options.isTimeOrdered);
@@ -217,7 +217,7 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Records are released after each new record, so that the result does not depend on the size of the batches.
+      // Releasing after every record, not every batch, makes the order independent of the size of the batches.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);

@@ -255,8 +255,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint on disk, because the lists have thousands of rows, and checkpoints that are far apart share none
- * of them.
+ * Creates a checkpoint whose lists (log lines, messages, slots) are stored on disk. These lists have thousands of rows,
+ * and checkpoints that are far apart have no rows in common that they could share in memory.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

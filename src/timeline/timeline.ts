@@ -65,12 +65,18 @@ export type TimelineOptions = {
 };
 
 const checkpointsMax = { held: 128, shelved: 192 } as const;
-/** Distance of additional checkpoints near the last requested event, since users go step by step. */
+/**
+ * An extra checkpoint is kept this many events before the last requested event, since users often step back one event
+ * at a time.
+ */
 const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
 const nearCheckpointsMax = 8;
 const explanationEventsMax = 50_000;
-/** Number of earlier events that are read for statistics. They show which operations were pending. */
+/**
+ * Number of events that `recordsAround` reads before the time range. They tell the statistics which operations were
+ * already pending.
+ */
 const lookBackEventCount = 10_000;
 const lateReportMaxMs = 5_000;
 const noLines: readonly EventLogLine[] = [];
@@ -129,9 +135,9 @@ export class Timeline {
   }
 
   /**
-   * Adds a record that all views have processed. `lineFrom` is the id of the record's first log line. `isTurn` means
-   * that this record completes a quorum for a value, although no node knows this yet. `place` is the record's position
-   * in the session.
+   * Adds a record that all views have processed. `lineFrom` is the id of the record's first line in the event log.
+   * `isTurn` means that a value becomes chosen with this record, even if no node knows this yet. `place` is the
+   * record's position in the session.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {
     this.#records.add(record, place);
@@ -364,7 +370,10 @@ export class Timeline {
     return this.#recordsBetween(this.total, this.total);
   }
 
-  /** Returns the records that explain an event. The result is empty if the decree has too many records. */
+  /**
+   * Returns the records that explain an event. In a long run, they start where the current decree was opened. If that
+   * is more than `eventsMax` events back, the result is empty.
+   */
   explanationRecords(event: number, eventsMax = explanationEventsMax): Iterable<TraceRecord> {
     if (event - this.discarded <= eventsMax) return this.recordsUntil(event);
     const begin = Math.max(this.discarded, this.#decreeIndex.decreeOpeningEvent(event) - 1);

@@ -8,8 +8,8 @@ import type { Timeline } from './timeline.js';
 export type DecisionReasons = {
   readonly decree: Decree;
   /**
-   * The certificates. There is one for each decided value, and for each value that a quorum has accepted although no
-   * node knows it.
+   * One certificate for each decided value. A value that a quorum has accepted also gets one, even if no node has
+   * learned it.
    */
   readonly certificates: readonly Certificate[];
   /**

@@ -211,8 +211,8 @@ export type PlayView = {
   /** Number of rows between the end of the story and the last visible row. */
   readonly historyScrollRows: number;
   /**
-   * Whether the user has left the scenario. The moves alone do not show this, since the user may have made only moves
-   * of the scenario.
+   * Whether the user has switched from the scenario to free play. This cannot be derived from the moves, since they
+   * might still match the scenario.
    */
   readonly isFreePlay: boolean;
 };
@@ -224,8 +224,8 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * Steps that show the violations, one step for each violation. While they are shown, they replace the guide, and the
-   * diagram contains only the events that prove the violation.
+   * A guide with one step for each violation. While it is shown, it replaces the normal guide, and the diagram contains
+   * only the events that prove the current violation.
    */
   readonly evidence: Guide | null;
   /** Number of rows above the screen, for the tour or the guide. */
@@ -287,7 +287,7 @@ export type SaveRequest = {
 
 /** A command in the playground. */
 export type PlayCommand =
-  /** A command of a scenario. If the user typed it, a mistake is shown below the input line. */
+  /** A move in the language of scenarios. If the user typed it, any error is shown below the input line. */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
   | { readonly type: 'replay' };

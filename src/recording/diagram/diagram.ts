@@ -30,7 +30,7 @@ export type Lifeline = {
   readonly isShared: boolean;
 };
 
-/** A point on a lifeline. Moments are sorted by time and cause, and a node has at most one at a time. */
+/** A point on a lifeline. Moments are sorted by time and by cause. No node has two moments at the same time. */
 export type Moment = {
   readonly node: NodeId;
   readonly atMs: number;
@@ -70,7 +70,7 @@ export type Diagram = {
   readonly ballotText: BallotFormatter;
 };
 
-/** Number of turning points that are kept. This is enough, since the turning points are read after each event. */
+/** Number of turning points that are kept. They are read after each event, so the limit only has to cover one event. */
 const turningPointsPerEventMax = 100;
 
 /** Creates the diagram. `records` begins with the first record of the run. */
@@ -232,8 +232,8 @@ function withoutEmptyMoments(
   };
 }
 
-// Sorts the steps by cause, since no arrow may point upward. The clocks of two processes differ slightly, so the
-// receipt of a message may have an earlier time than its sending.
+// Sorts the steps in causal order, so that no arrow points upward. The clocks of two processes differ slightly, so the
+// timestamp of a receipt may be earlier than that of the send.
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 
@@ -310,7 +310,8 @@ export class TimeWindowRecords {
   readonly #lookBackLength: number;
 
   /**
-   * `isEnough` is called for a long window. It returns true if the diagram would become too large with more records.
+   * `isEnough` is called if the time window has many records. It returns true if more records would make the diagram
+   * too large.
    */
   constructor(
     private readonly window: Pick<DiagramSelection, 'fromMs' | 'toMs'>,

@@ -68,7 +68,7 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // A moment cannot move up beyond a message that it received, since no arrow may point upward.
+      // Merging must not move a receipt up to or above its send, since every arrow must point downward.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

@@ -1,6 +1,6 @@
 /**
  * Computes the positions in the SVG. Time runs downward in rows, not to scale. Events at about the same time share a
- * row. An arrow goes down by at least one row. After a long wait, the gap is taller.
+ * row. An arrow goes down by at least one row. A long pause between two rows makes the gap between them taller.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Diagram, Moment } from './diagram.js';

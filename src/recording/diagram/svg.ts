@@ -225,7 +225,7 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
   const direction = Math.sign(layout.nodeX(to) - layout.nodeX(from));
   const startX = layout.nodeX(from) + direction * halfBoxWidth(diagram, sentMomentIndex);
   const endX = layout.nodeX(to) - direction * halfBoxWidth(diagram, endMomentIndex);
-  // If a message crosses the edge of the time window, the drawn part of its arrow is one row high.
+  // If a message was sent before the time window or arrives after it, its arrow is drawn one row high.
   const startY =
     sentMomentIndex === null
       ? Math.max(diagramSizes.top - 12, layout.momentY(endMomentIndex ?? 0) - 44)
@@ -289,8 +289,8 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
       class: 'label',
       fill: colour,
       x: isAnchoredLeft ? offset : -offset,
-      // Arrows arrive above the middle of a box, so labels at the end are above the arrow. Labels at the start are
-      // below the arrow.
+      // Arrows arrive above the middle of a box and leave below it. So a label near the receiver goes above its arrow,
+      // and a label near the sender goes below.
       y: isAtEnd ? -5 : 14,
       'text-anchor': isAnchoredLeft ? 'start' : 'end',
       transform: `translate(${place.x.toFixed(1)} ${place.y.toFixed(1)}) rotate(${degrees.toFixed(1)})`,

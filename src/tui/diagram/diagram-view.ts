@@ -267,8 +267,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
 }
 
 /**
- * Returns the lines at the end of the diagram while the run continues. They say which nodes wait, and how long. The
- * list is empty if no node waits.
+ * Returns the lines that end the diagram of a run in progress. They say which nodes are waiting, and for how long. The
+ * list is empty if no node is waiting.
  */
 export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: RunFacts): readonly DiagramLine[] {
   const waits = [...waitingNodes(facts)];

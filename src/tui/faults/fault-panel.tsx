@@ -415,7 +415,10 @@ const headingLine = (text: string): ListLine => ({
 /** Width of the pointer and of the space before each item. */
 const pointerWidth = 2;
 
-/** Maximum width of a line. In a longer line, it is hard to see which texts at both ends belong together. */
+/**
+ * Maximum width of a line. In a wider line, it is hard to see which text on the right belongs to which text on the
+ * left.
+ */
 const itemColumnsMax = 116;
 
 /** The width that is left for the text of an item. */

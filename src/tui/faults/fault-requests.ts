@@ -192,8 +192,8 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * Returns the loss setting of this fault if the keys `l` and `L` can change it, else null. These keys change faults
- * that lose messages of all types, on all links or around one node.
+ * Returns the node and the loss ratio of a fault that the keys `l` and `L` can change, else null. These keys change
+ * only the loss of all message types, either on all links or on the links of one node.
  */
 function lossSettingOf({
   effect,

@@ -16,8 +16,8 @@ import { widthOf } from '../terminal/width.js';
 type Props = { readonly state: State; readonly facts: RunFacts };
 
 /**
- * The bottom rows of the screen. The keys that work may change with every decree, which is too fast for a reader. So
- * the footer changes only after a key press and once a second.
+ * The bottom rows of the screen. The available keys may change with every decree, which is too fast to read. So the
+ * footer is updated only when `state` changes: after a key press, and once a second.
  */
 export function Footer({ state, facts }: Props) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above.
@@ -95,7 +95,7 @@ type KeyHint = { readonly key: string; readonly hint: string };
 /** The width of a hint, including the spaces around it. */
 const keyHintWidth = ({ key, hint }: KeyHint): number => widthOf(key) + widthOf(hint) + 3;
 
-/** The row of key hints. The last hint, for help, stands at the right end. */
+/** The row of key hints. The last hint, for help, is aligned right. */
 function KeyHints({ hints, columns }: { readonly hints: readonly KeyHint[]; readonly columns: number }) {
   return (
     <Box width={columns} columnGap={2} paddingX={1}>

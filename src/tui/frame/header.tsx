@@ -215,7 +215,7 @@ export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
 }
 
-/** Shortens a sentence to as many complete clauses as fit. If even the first clause is too long, this clause is cut. */
+/** Shortens a sentence to the whole clauses that fit. If even the first clause is too long, it is cut. */
 function fitWholeClauses(text: string, width: number): string {
   if (widthOf(text) <= width) return text;
   const ends = [...text.matchAll(/[;,.] /g)].map(({ index }) => index).filter((index) => index <= width);

@@ -188,7 +188,10 @@ export function homeLines(home: Home, rows: number): readonly HomeLine[] {
   });
 }
 
-/** The best result comes first. A line names its section unless the line above has the same section. */
+/**
+ * Lines for the search results, the best first. A line names its section only if the line above is from another
+ * section.
+ */
 const searchResultLines = (shown: readonly HomeEntry[], chosen: HomeEntry | undefined): readonly HomeLine[] =>
   shown.map((entry, index) => ({
     type: 'entry',

@@ -63,8 +63,8 @@ export type ShownEntries = {
  * - Any other text lists the entries that fit its words, the best match first. If no entry fits, it lists the questions
  *   of the first topic.
  *
- * Several words may be a question. Until all files have been read, they find only an entry with exactly this title,
- * since a question may fit the words better.
+ * Until all entries are loaded, a filter of several words matches only by name or title. Such a filter might be a
+ * question, and the entry that answers it best might not be loaded yet.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));

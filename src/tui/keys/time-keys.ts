@@ -95,7 +95,7 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
-        return viewedEvent === null ? 'freeze' : ''; // No hint: E is the key that returns to the present.
+        return viewedEvent === null ? 'freeze' : ''; // While frozen, no hint: E returns to the present.
       },
       label: 'stop or run the clock of a simulation; in a live run: freeze the screen',
       effect: toggleClock,

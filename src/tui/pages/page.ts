@@ -352,8 +352,8 @@ function valueLines(value: string | null, digest: number, facts: RunFacts): read
   );
 }
 
-// The page that explains in plain sentences why a value was decided. If two values were decided, both explanations
-// stand beside each other.
+// The page that explains in plain sentences why a value was decided. If two values were decided, the two explanations
+// are shown side by side.
 
 type CertificatePage = {
   readonly title: string;

@@ -55,7 +55,7 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** All matching items that can be shown: `#older`, `#aged` and `#matching`, in this order. */
   #all: readonly Item[] = this.#matching;
   /**
-   * Matching items that the list had dropped before the search began. The search found them in the events of the run.
+   * Matching items that the list had dropped before the search of the whole run began. That search found them again.
    */
   #older: readonly Item[] | null = null;
   /** Matching items that the list has dropped after the search began. */
@@ -81,9 +81,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call. `older` contains the matching items that the list had
-   * dropped before, as far as the search has found them. When the search finds more items, `older` is a new array.
-   * Without a search, `older` is null.
+   * Reads the items that were appended since the last call. `older` has the matching items that the list had already
+   * dropped, and that a search of the whole run has found so far. It is a new array whenever the search finds more, and
+   * null without a search.
    */
   update(
     items: readonly Item[],

@@ -165,7 +165,7 @@ export class ScreenCanvas {
     this.#paint = paint;
   }
 
-  /** Takes the frame that Ink drew last. */
+  /** Stores the frame that Ink drew last. */
   setInkFrame(frame: readonly string[]): void {
     this.#frame = frame;
   }

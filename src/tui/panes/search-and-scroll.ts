@@ -188,8 +188,8 @@ function lineSearchStart(
 }
 
 /**
- * Searches messages in the order in which they were sent. The search uses the final fate of each message, even if the
- * screen shows an earlier event.
+ * Plans a search through the messages in the order in which they were sent. The search matches the final fate of each
+ * message, even if the screen shows an earlier event.
  */
 function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
   const { state, facts, panes } = store;

@@ -121,7 +121,10 @@ function columnTitlesRow(columns: SlotColumnWidths, width: number, facts: RunFac
   return dim(alignLeft(text, width));
 }
 
-/** The cell for the command of a slot. Its notes are cut only if there is almost no room. */
+/**
+ * The cell for the command of a slot. The command is cut to make room for the slot's notes. If the cell is very narrow,
+ * the notes are left out instead.
+ */
 function commandCell({ value, notes }: ReturnType<typeof slotValueAndNotes>, width: number): string {
   const room = width - widthOf(notes) - 3;
   return notes === '' || room < 12 ? alignLeft(value, width) : alignLeft(`${truncate(value, room)} · ${notes}`, width);

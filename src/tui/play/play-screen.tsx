@@ -93,7 +93,7 @@ function headerSegments(
   return isWhole ? [...segments, evidence] : segments;
 }
 
-/** The chosen value and the number of nodes that know it. If two values are chosen, both are shown without a number. */
+/** The chosen value, and how many nodes have learned it. If two values are chosen, both are shown without a count. */
 function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenValues' | 'friends'>): Segment {
   const [first] = chosenValues;
   if (first === undefined) return { text: 'nothing is chosen', look: looks.dim };

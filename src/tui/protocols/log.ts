@@ -237,7 +237,7 @@ function outcomeSegments(facts: RunFacts): readonly Segment[] {
   ];
 }
 
-/** Says within which time the next election begins. The text is empty while there is a leader. */
+/** Shows how soon the next election will begin. The text is empty while there is a leader. */
 function electionSegment(facts: RunFacts): Segment {
   const waits = [...facts.cluster.nodes.values()]
     .flatMap((node) => currentWaits(node, facts))
@@ -270,7 +270,7 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
 
-/** Matches the results of operations that are invalid in any state of the app. */
+/** Matches the app's reply to an operation that is invalid whatever the state of the app. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
 /** Parses the input of `p`. In a chat, the input is text, so `say cheese!` is sent unchanged. */
@@ -366,7 +366,10 @@ function recentNameCompletions(words: readonly string[], app: AppName, facts: Ru
 
 const recentSlotsMax = 200;
 
-/** Pairs of quorum sizes that overlap in one member, the usual pair first. */
+/**
+ * Pairs of phase-1 and phase-2 quorum sizes that just intersect, such as "3+3" and "4+2" for five members. The pair
+ * with a majority in phase 1 comes first.
+ */
 function quorumCompletions(members: number): readonly string[] {
   const usual = Math.floor(members / 2) + 1;
   const sizes = Array.from({ length: members }, (_, index) => index + 1).filter((size) => size !== usual);

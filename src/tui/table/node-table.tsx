@@ -87,8 +87,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * Columns of a cell, for a node without a row of its own: its name, its state or most serious fault, and its most
- * important figure. A wide cell has room for a whole wait, such as "retries in 6 s".
+ * The columns within the small cell of a node that has no row of its own: the name, the state or most serious fault,
+ * and the most important figure. In a wide cell, a state such as "retries in 6 s" fits uncut.
  */
 const cellColumns = columnsByScreen(
   [0, 36],

@@ -52,8 +52,8 @@ const sequenceTimeoutMs = 500;
 const sequenceLengthMax = 256;
 
 /**
- * Time after which a paste without an end marker ends. The marker may be lost on a broken connection, and later keys
- * must not disappear in the paste.
+ * Time after which a paste ends even if its end marker has not arrived. A broken connection may lose the marker, and
+ * later key presses must not be swallowed as pasted text.
  */
 const pasteTimeoutMs = 1_000;
 const ctrlC = '\u0003';
@@ -96,7 +96,7 @@ const keyByNumber: { readonly [number: string]: string } = {
  */
 export function createKeyReader(): KeyReader {
   let rest = '';
-  /** The text of the open paste; null outside a paste. */
+  /** The text of the paste in progress; null outside a paste. */
   let pasted: string | null = null;
 
   /** Removes the first key or text from `rest`. Returns null if more input is needed. */
@@ -187,8 +187,8 @@ function parseMouse(whole: string): readonly KeyPress[] {
 }
 
 /**
- * Parses a mouse event of a terminal without mode 1006. Such an event has three characters. Each one encodes a number
- * plus 32, so columns far to the right cannot be expressed.
+ * Parses a mouse event from a terminal that lacks mode 1006. Button, column and row are one character each (the number
+ * plus 32), so columns far to the right cannot be encoded.
  */
 function parseLegacyMouse(whole: string): readonly KeyPress[] {
   const [button = 0, column = 0, row = 0] = [...whole.slice(3)].map((character) => character.charCodeAt(0) - 32);

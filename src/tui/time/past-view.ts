@@ -33,8 +33,8 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state after the past event on the screen. If the timeline has dropped `requestedEvent`, another event is shown.
-   * Null stands for the present.
+   * The state after the past event that the screen shows; null while it shows the present. The event differs from
+   * `requestedEvent` if the timeline does not have that event.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -153,8 +153,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
 }
 
 /**
- * Describes the event in the words of the diagram. Does not say that a value was chosen, since another line of the
- * header says this.
+ * Describes the event in the words of the diagram. It omits that a value was chosen, since another line of the header
+ * already says so.
  */
 function momentText(
   { event, messages, turns }: ShownMoment,

@@ -52,7 +52,7 @@ function updateReachedSteps(reached: readonly string[], now: Tour | null): reado
   return tourTrackOf(next) === track ? [...others, next] : others;
 }
 
-/** Changes the entries of the home screen so that the entries of the tour continue at the reached step. */
+/** Updates the tour's entries on the home screen, so that they resume where the student stopped. */
 export const withTourProgress = (entries: readonly HomeEntry[], reached: readonly string[]): readonly HomeEntry[] =>
   entries.map((entry) => {
     const track = entry.target.type === 'step' ? tourTrackOf(entry.target.name) : undefined;
@@ -99,8 +99,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step, with the film that the student chose. The film is not kept if another node of the
- * tour proposes the same film, since the reader would confuse the two proposals.
+ * Returns the next or previous step, with the film (the value to propose) that the student chose for Amy. The choice is
+ * ignored if another node of the tour proposes the same film, since the two proposals would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -246,7 +246,7 @@ export function formatGuide(guide: Guide, columns: number, rows: number): Labell
 
 type LabelledRows = { readonly label: string; readonly texts: readonly string[] };
 
-/** Exactly `rows` rows. The first one has the width that the label leaves. */
+/** Wraps the text into exactly `rows` rows. The first row is shorter, to leave room for the label. */
 function rowsBesideLabel(label: string, text: string, columns: number, rows: number): readonly string[] {
   const indent = widthOf(label) + 1;
   const lines = wrapBesideLabel(label, text, columns);
