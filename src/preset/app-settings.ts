@@ -5,9 +5,9 @@ import type { AppName } from '../paxos/app.js';
 import { customApp } from '../paxos/log/apps/custom.js';
 
 /**
- * Returns the settings with which a preset runs another app. For a state machine of the user, the clients also get
- * other commands, since those of the preset are for a built-in app. The replicas also take snapshots often, so that
- * different states are found early.
+ * Returns the `--set` overrides that make a preset run `app`. For a user's own state machine, they also replace the
+ * clients' commands, which were written for a built-in app. And they make snapshots frequent, so that diverging
+ * replicas are found early.
  */
 export function appSettings(app: AppName | undefined): readonly string[] {
   if (app === undefined) return [];

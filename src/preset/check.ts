@@ -60,7 +60,7 @@ const presetConverters: { readonly [Name in PaxosProtocol]: PresetConverter } = 
 };
 
 /**
- * Returns at most one problem for each place. If an unknown key looks like a missing key, only the unknown key is
+ * Returns at most one problem for each path. If a key is missing because it was misspelled, only the misspelled key is
  * reported.
  */
 function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Problem[] {
@@ -75,8 +75,8 @@ function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Pro
 }
 
 /**
- * Returns the path of an issue. If the file has a list in place of a mapping, the issue names a key of the expected
- * mapping. The returned path then ends at the list.
+ * Returns the path of a validation issue. If the file has a list where a mapping is expected, valibot complains about a
+ * key of that mapping. This key is cut off, so that the path points to the list.
  */
 function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   const path: readonly v.IssuePathItem[] = issue.path ?? [];

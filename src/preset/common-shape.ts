@@ -55,7 +55,7 @@ export const udpTransportFieldShapes = {
   ),
 };
 
-/** The last keys of a preset. Only `expect` follows. */
+/** The keys that come last in a preset file, just before `expect`. */
 export const runSettingFieldShapes = (naming: NodeNaming) => ({
   storage: v.optional(
     describe(
@@ -112,7 +112,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   ),
 });
 
-/** The key for protocols whose runs can be long. */
+/** The `trace` key. Only logs and broadcasts have it, since their runs can be long. */
 export const traceLevelFieldShape = {
   trace: v.optional(
     describe(

@@ -44,8 +44,8 @@ const operationShape = (() => {
 })();
 
 /**
- * The shape of the app. A preset file cannot name the file of a user's state machine. The preset may say `custom` if
- * --app or the calling program has registered a state machine.
+ * The shape of the app. `custom` is allowed only after --app or the calling program has registered a state machine,
+ * since a preset cannot name the state machine's file.
  */
 const appShape = v.lazy((input) =>
   input === 'custom' && customApp() !== null ? v.literal('custom') : oneOfShape(appNames),

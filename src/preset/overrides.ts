@@ -53,7 +53,7 @@ function parsePath(key: string): DataPath | null {
   return parts.map((part) => (/^\d+$/.test(part) ? Number(part) : part));
 }
 
-/** Checks that a list grows by at most one entry at its end. Returns the end of an error sentence, or null. */
+/** Checks that no index in the path leaves a gap in a list. Returns the error text, or null. */
 function listGapReason(data: unknown, path: DataPath): string | null {
   let current = data;
   for (const [index, part] of path.entries()) {
@@ -84,7 +84,7 @@ function withValueAtPath(data: unknown, [part, ...rest]: DataPath, value: unknow
 
 type PathAndValue = { readonly path: DataPath; readonly value: unknown };
 
-/** Returns the path and value as a preset file has them. */
+/** Expands a short name to the full path and value that a preset file would have. */
 function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndValue {
   const [key, ...rest] = path;
   const kind = presetKindOf(data);
@@ -101,7 +101,7 @@ function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndV
   return { path, value: Array.from({ length: value }, (_, index) => clients[index % clients.length]) };
 }
 
-/** Returns an entry for each client, in place of entries with a `count`. */
+/** Returns the list of clients, with each entry that has `count: n` expanded into n entries. */
 function expandClientCounts(data: unknown): readonly unknown[] {
   const { clients } = (data ?? {}) as { readonly clients?: unknown };
   if (!Array.isArray(clients)) return [];

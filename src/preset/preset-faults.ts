@@ -28,8 +28,8 @@ import type { SessionRequest } from '../schema/session.js';
 const parseNodeIdOrLabel = (word: string): string | number => (/^\d+$/.test(word) ? Number(word) : word);
 
 /**
- * The shape of a fault that can be written in two forms: a text as in `:` commands, such as "p0 -> a3", or a section as
- * in released presets. `parse` converts the text to the section, or returns null.
+ * The shape of a fault that can be written in two forms: as a text like in `:` commands ("p0 -> a3"), or as a YAML
+ * mapping like in presets of the first release. `parse` converts the text to the mapping, or returns null.
  */
 function textOrSectionShape<Shape extends v.GenericSchema>(
   shape: Shape,
@@ -44,8 +44,8 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
     v.transform(parse),
     shape,
   );
-  // A value is only checked against the form that the user wrote, so that the error message is about that form. The
-  // JSON Schema for editors contains both forms.
+  // Check the input only against the form that the user chose (text or section), so that the error message fits that
+  // form. The JSON Schema for editors contains both forms.
   const either = v.lazy((input) =>
     input === undefined ? v.union([text, shape]) : typeof input === 'string' ? text : shape,
   );
@@ -200,7 +200,7 @@ export const labelledNodeNaming: NodeNaming = {
         return group === undefined ? Number.NaN : nodeInGroup(group, Number(text.slice(1)));
       }),
     );
-    // These node ids are accepted, since version 0.1.0 saved them in presets.
+    // Numeric node ids are accepted too, since version 0.1.0 saved them in presets.
     const number = v.pipe(
       v.number(message),
       v.check((value) => Number.isInteger(value) && value > 0 && groupOf(nodeId(value)) !== null, message),

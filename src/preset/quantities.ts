@@ -9,7 +9,7 @@ import * as v from 'valibot';
 import { quote } from './problem.js';
 import { didYouMean } from '../views/nearest.js';
 
-/** Returns the message of a failed check. The message is the end of the sentence that refuses the input. */
+/** Creates the error text of a failed check, "expected ..., found ...". The place and path are put before it later. */
 export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
   `expected ${what}, found ${quote(issue.input)}`;
 

@@ -13,7 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. If too much was read, this position is beyond the end. */
   offset: number;
-  /** The first fault except 'truncated', which follows from `offset`. */
+  /** The first fault. 'truncated' is never stored here: an `offset` beyond the end shows it. */
   fault: ByteFault | null;
 };
 
@@ -72,12 +72,12 @@ export function readFlag(reader: ByteReader): boolean {
   return flag === 1;
 }
 
-/** Reads UTF-8 after its length in 16 bits. */
+/** Reads a UTF-8 text with a 16-bit length prefix. */
 export function readText(reader: ByteReader, bytesMax: number): string {
   return readUtf8(reader, readUint16(reader), bytesMax);
 }
 
-/** Reads UTF-8 after its length in 32 bits. */
+/** Reads a UTF-8 text with a 32-bit length prefix. */
 export function readLongText(reader: ByteReader, bytesMax: number): string {
   return readUtf8(reader, readUint32(reader), bytesMax);
 }
@@ -106,7 +106,7 @@ const uint32Max = 0xffff_ffff;
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * Maximum length of results that share one buffer. For short results, allocating a buffer takes longer than copying.
+ * Results up to this length are slices of one shared buffer, since allocating a short buffer costs more than copying.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();
@@ -181,8 +181,8 @@ export function writeHex64(writer: ByteWriter, digits: string): void {
 }
 
 /**
- * Writes UTF-8 after its length in 16 bits. Throws a RangeError if the text has more than `bytesMax` bytes or contains
- * half a surrogate pair. UTF-8 would replace such a half without an error.
+ * Writes a UTF-8 text with a 16-bit length prefix. Throws a RangeError if the text has more than `bytesMax` bytes or
+ * contains a lone surrogate, which the encoder would silently replace.
  */
 export function writeText(writer: ByteWriter, text: string, bytesMax: number): void {
   const at = writer.length;
@@ -192,7 +192,7 @@ export function writeText(writer: ByteWriter, text: string, bytesMax: number): v
   writer.bytes[at + 1] = length;
 }
 
-/** Writes UTF-8 after its length in 32 bits, for texts longer than a datagram. */
+/** Writes a UTF-8 text with a 32-bit length prefix, for texts longer than a datagram. */
 export function writeLongText(writer: ByteWriter, text: string, bytesMax: number): void {
   const at = writer.length;
   writeUint32(writer, 0);

@@ -27,7 +27,7 @@ export type RecordedShape =
   | { readonly list: RecordedShape }
   | { readonly fields: { readonly [name: string]: RecordedShape } };
 
-/** The fields of an object, in the order of their bytes. A code represents the object's type. */
+/** The encodings of an object's fields, in the order in which they are written. A numeric code replaces `type`. */
 export type FieldLayout<Value> = {
   readonly [Name in keyof Value as Exclude<Name, 'type'>]: Encoding<Exclude<Value[Name], undefined>>;
 };

@@ -10,8 +10,8 @@ export type DashboardNotice = {
   /** The TCP port of the dashboard. */
   readonly port: number;
   /**
-   * The address of the dashboard. Absent in the notice itself, since a dashboard does not know which of its addresses
-   * other hosts can reach.
+   * The address of the dashboard. The dashboard does not send it, since it does not know which of its addresses other
+   * hosts can reach.
    */
   readonly address?: string;
   readonly startedAtMs: number;

@@ -65,7 +65,7 @@ const datagramVersion = 1;
  * disk of the receiver 8, step 4, part 4, type 1.
  */
 const headerBytes = 52;
-/** Position of `step` and `part`. The type follows them. */
+/** Offset of the header fields `step` and `part`, which come just before the message type. */
 const messageKeyOffset = headerBytes - 9;
 export const messageTypeOffset = headerBytes - 1;
 
@@ -100,12 +100,15 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
   }
 }
 
-/** Another version of the format. `found` is the unknown part, such as 'datagrams 2' or 'message 41'. */
+/**
+ * A datagram from another version. `found` is what we did not recognise: 'datagrams 2' (format version) or 'message 41'
+ * (type code).
+ */
 type UnsupportedVersion = { readonly ok: false; readonly reason: 'other version'; readonly found: string };
 
 /**
- * Decodes only the header. From the header alone, the receiver decides whether it loses or refuses the datagram. It
- * decodes the message after that.
+ * Decodes only the header. That is enough for the receiver to refuse the datagram, or to drop it as an injected fault,
+ * before it decodes the message.
  */
 export function decodeHeader(
   bytes: Uint8Array,
@@ -215,7 +218,7 @@ export function datagramRefusalReason(
   if (sender === undefined) return 'unknown sender';
   const isForOtherDisk = header.toDisk !== receiver.disk && header.toDisk !== unknownDiskId;
   if (header.to !== receiver.node || isForOtherDisk) return 'not for this disk';
-  // A vote counts only from the member's first disk. A node with an empty disk has forgotten its promises.
+  // A vote counts only if the sender still has its original disk. With a new disk, it has forgotten its promises.
   const isOtherDisk = header.disk !== sender.seatDisk && receiver.bugs?.has('wiped-disk-votes') !== true;
   if (countsAsVote(header.type) && isOtherDisk) return 'not the disk of that seat';
   return null;

@@ -16,13 +16,13 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * The clock of the hub, and the moment at which `atMs` is 0. Processes that read the same clock use this field
+   * The name of the hub's clock, and its reading when `atMs` is 0. Processes that share this clock use this field
    * (machine-clock.ts).
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
-   * The moment at which `atMs` is 0 by the wall clock, in milliseconds since 1970. Processes with another clock use
-   * this field. Their times cannot prove an order of events.
+   * The wall-clock time at which `atMs` is 0, in milliseconds since 1970. Processes that do not share the hub's clock
+   * use this field, so their timestamps cannot prove the order of events.
    */
   readonly startedAtMs: number;
   /**
@@ -44,7 +44,7 @@ export const userId = (): number => process.geteuid?.() ?? 0;
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
   const inRuntime = (folder: string): string => join(folder, 'paxos-tui', 'by-hand');
-  // The variable may contain the folder of another login, as under sudo or in a container.
+  // Under sudo or in a container, the variable might name another user's folder.
   const given = process.env.XDG_RUNTIME_DIR ?? '';
   return isAbsolute(given) && existsSync(given)
     ? [inRuntime(given), temporary]
@@ -131,8 +131,8 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the start of the hub's time by the clock of this process. If the hub has another clock, `name` is null, and
- * the start is estimated with the wall clock. This estimate is exact enough for display.
+ * Returns the time on this process's clock at which the hub's `atMs` was 0. If the hub reads a different clock, `name`
+ * is null and the time is estimated from the wall clock, which is exact enough for display.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;

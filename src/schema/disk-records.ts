@@ -42,7 +42,7 @@ export const logRecordTable: LayoutTable<NonCheckpointRecord> = {
 };
 const logRecordCodec = createCodec<NonCheckpointRecord>(logRecordTable);
 
-/** The first code of a record that a replicated log writes. Within a checkpoint, codes count from this number. */
+/** The lowest code of a replicated log's records. Inside a checkpoint, each code is stored minus this number. */
 const firstLogRecordCode = 4;
 const logRecords: Encoding<readonly NonCheckpointRecord[]> = {
   write(writer, records) {

@@ -44,8 +44,8 @@ export const utf8BytesPerCodeUnit = 3;
 const batchBytesMax = utf8BytesPerCodeUnit * batchLengthMax;
 
 /**
- * The commands of a slot. The reader also computes the digest of the batch, which is needed later, since this is faster
- * with the bytes than with the text.
+ * The commands of a slot. The reader also caches the batch's digest for later use, since hashing the bytes is faster
+ * than hashing the decoded text.
  */
 const batch: Encoding<string> = {
   ...textUpTo(batchBytesMax),

@@ -10,8 +10,8 @@ export function machineClockMs(): number {
 }
 
 /**
- * Returns the time since this moment of the machine's clock, in milliseconds with microsecond precision. Trace records
- * contain this time as `atMs`.
+ * Returns the milliseconds since `zeroMs` on the machine's clock, with microsecond precision. Trace records contain
+ * this time as `atMs`.
  */
 export const elapsedSinceMs = (zeroMs: number): number => Math.round((machineClockMs() - zeroMs) * 1000) / 1000;
 

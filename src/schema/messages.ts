@@ -16,7 +16,10 @@ const { textUpTo, nullable, listOf } = encodings;
  * be decided. So the maximum is the 65,507 bytes of a datagram without the header and the other fields of a promise.
  */
 export const valueBytesMax = 65_432;
-/** Maximum length of answers, or of a part of a snapshot: a datagram without its header and a few numbers. */
+/**
+ * Maximum length of the answers in a client reply, or of one part of a snapshot. It leaves room in the datagram for the
+ * header and a few numbers.
+ */
 const partBytesMax = 65_400;
 
 const value = textUpTo(valueBytesMax);
@@ -25,8 +28,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. There is one for each pending membership change, so a node never has
- * that many. In large clusters, fewer fit in a datagram.
+ * Maximum number of configurations in a message. A node has one per pending membership change, so it never reaches this
+ * limit. In a large cluster, the size of a datagram is the tighter limit.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);

@@ -16,7 +16,7 @@ export type PlayNode = {
   /** Whether the user can ask the node to propose a value, directly or through another node. */
   readonly canRequestValue: boolean;
   readonly requestedValue: string | null;
-  /** The promised ballot as text; empty if there is none. The next fields are also texts. */
+  /** The promised ballot as text; empty if there is none. The same goes for the two proposals below. */
   readonly promisedBallot: string;
   readonly acceptedProposal: string;
   readonly decidedProposal: string;
@@ -38,7 +38,7 @@ export type PlayBallotProgress = {
   readonly value: string;
 };
 
-/** A message that is in flight or held by its receiver, with the commands that deliver it, drop it, and so on. */
+/** A message that is in flight or held by its receiver. It comes with the scenario commands that act on it. */
 export type PlayMessage = {
   readonly from: string;
   readonly to: string;
@@ -62,7 +62,7 @@ export type PlayedCommand = {
   /** The comment of the scenario before the command. It is empty during free play. */
   readonly comment: readonly string[];
   readonly explanation: readonly string[];
-  /** The result of the command in the words of a scenario file, without an explanation. */
+  /** The result of the command as a scenario file records it, without an explanation. */
   readonly scenarioOutput: readonly string[];
   /** Number of events since the cluster was created, up to and including this command. */
   readonly eventCount: number;
@@ -76,7 +76,7 @@ export type ScenarioProgress = {
   /** Number of commands that were played. `commandCount` is the number of all commands. */
   readonly playedCount: number;
   readonly commandCount: number;
-  /** The comment on the next command, or the one at the end of the scenario. */
+  /** The scenario's comment on the next command. After the last command, the scenario's closing comment. */
   readonly nextComment: readonly string[];
   /** The next command; null at the end of the scenario. */
   readonly nextCommand: string | null;
@@ -105,7 +105,7 @@ export type PlayState = {
     readonly property: string;
     readonly text: string;
   };
-  /** The rule that the protocol of a riddle breaks, as the name of the bug. No screen shows this name. */
+  /** In a riddle, the name of the bug that the user must find; otherwise empty. No screen shows this name. */
   readonly hiddenBug: string;
   readonly canUndo: boolean;
   readonly canRedo: boolean;

@@ -11,7 +11,10 @@ export const runCost = v.object({
   /** Number of messages between nodes, and between nodes and services, for each request of a client. */
   messagesPerRequest: figure,
   answers: timeDistribution,
-  /** Time from the acknowledgement of a value until all nodes showed it. Null in workloads without such values. */
+  /**
+   * Time from the acknowledgement of a value until all nodes return it in reads, measured to the start of the last read
+   * that lacked it. Null in workloads that add no values.
+   */
   shownByAll: v.nullable(timeDistribution),
 });
 

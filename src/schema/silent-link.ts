@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 
 const pingIntervalMs = 2_000;
 /**
- * Number of pings without an answer after which the link is closed. The link is not closed after a fixed time, since a
- * process that was paused must first read the data that arrived meanwhile.
+ * The link is closed after this many unanswered pings. We count pings instead of elapsed time, so that a process that
+ * resumes after a pause can first read the data that arrived meanwhile.
  */
 const unansweredPingsMax = 5;
 

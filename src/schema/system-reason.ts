@@ -2,8 +2,8 @@
 import { getSystemErrorMap } from 'node:util';
 
 /**
- * Returns the reason for a sentence that already names the file or address. Errors of other kinds keep their own
- * message.
+ * Returns the reason for a system error without the file or address, for a sentence that already names it. For any
+ * other error, returns its message.
  */
 export function errorReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
@@ -13,7 +13,7 @@ export function errorReason(error: unknown): string {
   return words ?? error.message;
 }
 
-/** Returns the reason for a sentence that does not name the file or address. */
+/** Returns the reason together with the file or address, for a sentence that does not name it yet. */
 export function errorReasonWithPath(error: unknown): string {
   const { errno, path, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
   const place = path ?? (port === undefined ? address : `${address}:${port}`);

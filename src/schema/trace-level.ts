@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * An observation of a worker or simulated node. A step may also describe the state of the node at the time when a
- * dashboard attached.
+ * Something that a worker or simulated node reports. A step record may also be a dump of the node's state, made when a
+ * dashboard attaches.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -151,10 +151,7 @@ function createActivityCounter(self: NodeId) {
  */
 const pendingOperationsMax = 32_768;
 
-/**
- * Stores the start times of operations by sequence number. The numbers are consecutive, so each number has a fixed
- * place in an array.
- */
+/** Stores the start times of operations in a ring buffer, indexed by their consecutive sequence numbers. */
 function createOperationStartTimes() {
   let sequences = new Uint32Array(0);
   let timesMs = new Float64Array(0);
@@ -181,7 +178,7 @@ function createOperationStartTimes() {
 
 type LatencyCount = { readonly us: number; readonly count: number };
 
-/** Latency in microseconds up to which values are exact. Longer latencies are rounded up by at most 1/32. */
+/** Latencies up to this many microseconds are kept exactly. Longer ones are rounded up by at most 1/32. */
 const exactMicrosecondsMax = 64;
 
 export type LatencyCounter = {
@@ -193,8 +190,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * A run of consecutive operations with the same latency. Such operations are counted together, since operations often
-   * begin and end at the same time.
+   * The current streak of operations with the same latency. A streak is counted in one go, since operations often begin
+   * and end together.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

@@ -301,7 +301,7 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
   traceRecordValidator ??= compileValidator(traceRecordSchema);
   if (traceRecordValidator(value)) return { ok: true, record: toCurrentRecord(value as ReleasedRecord) };
   const parsed = v.safeParse(traceRecordSchema, value, { abortEarly: true });
-  // The type lacks only the brands of ids and decrees. Their values have just been checked.
+  // The parsed record lacks only the compile-time brands of ids and decrees, whose values the schema has just checked.
   if (parsed.success) return { ok: true, record: toCurrentRecord(toBrandedRecord(parsed.output)) };
   const [issue] = parsed.issues;
   const place = v.getDotPath(issue) ?? 'the record';
@@ -311,7 +311,7 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
   };
 }
 
-/** Adds the brands to the type. This function does not compile if the schema and the type differ. */
+/** Casts a parsed record to the type with branded ids. It fails to compile if schema and type differ otherwise. */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,
 ): ReleasedRecord {

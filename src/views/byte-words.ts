@@ -29,7 +29,7 @@ function decodeUtf8(bytes: string): string | null {
   }
 }
 
-/** Removes an incomplete character at the end, since the bytes may be the beginning of a longer text. */
+/** Removes an incomplete UTF-8 character at the end, since the bytes might be cut from a longer text. */
 const withoutPartialCharacter = (bytes: string): string => bytes.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,2}$/, '');
 
 const escapeBytes = (bytes: string): string => bytes.replaceAll(/[\u0000-\u001f"\\\u007f-\u00ff]/g, escapeCharacter);

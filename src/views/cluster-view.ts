@@ -72,7 +72,7 @@ class ClusterFold implements UpdatableClusterView {
   learnedValues: LearnedValuesFold | null = null;
   endReason: string | null = null;
   private election = -1;
-  /** The nodes whose process the supervisor is ending. The value is the way in which the process ends. */
+  /** The nodes whose process the supervisor is ending, and whether it stops or kills each one. */
   private readonly announcedEnds = new Map<NodeId, 'stop' | 'kill'>();
 
   fork(): UpdatableClusterView {
@@ -270,8 +270,8 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * For each kind of hosted program, the function that applies a step to the row of a node. Such a step contains only
- * events that can be observed from outside.
+ * For each kind of hosted program, the function that applies a step to the node's row. These steps contain only what
+ * can be observed from outside the program.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
@@ -306,7 +306,7 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row after events of its process.
 
-/** Applies an event. `announced` is the way in which the supervisor is ending the process, or null if it is not. */
+/** Applies a process event. `announced` says whether the supervisor is stopping or killing the process, if either. */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,
@@ -367,7 +367,7 @@ const mayVoteOrPropose = (roles: readonly Role[]): boolean => roles.includes('ac
 
 // Message loss: the share of messages from and to each node that the current fault rules drop.
 
-/** Sets the loss ratio of each node. Returns the loss ratio for all links, from 0 to 1. */
+/** Sets each node's `lossRatio`. Returns the loss ratio of the rules that apply to every link, from 0 to 1. */
 function applyLossRatios(nodes: Iterable<MutableNode>, rules: readonly FaultRule[]): number {
   const wide = rules.filter((rule) => rule.types === null);
   for (const node of nodes) {

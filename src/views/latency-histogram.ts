@@ -45,7 +45,7 @@ export class LatencyHistogram {
   }
 }
 
-/** Returns the bucket of a latency. Each of the lowest values has its own bucket. */
+/** Returns the bucket of a latency. Values below 2 ** `subBucketBits` get one bucket each. */
 function bucketOf(us: number, subBucketBits: number): number {
   const whole = Math.min(0x7fff_ffff, Math.max(0, Math.trunc(us)));
   const subBucketCount = 1 << subBucketBits;

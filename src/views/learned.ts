@@ -17,7 +17,7 @@ export type OrderViolation = {
   readonly expectedValue: string;
 };
 
-/** The number of values, and the first of them. */
+/** The size of a set of values, and its first value as an example. */
 export type ValueCount = { readonly count: number; readonly firstValue: string | null };
 
 export type LearnedValuesView = {
@@ -25,7 +25,7 @@ export type LearnedValuesView = {
   readonly submittedCount: number;
   /** Number of planned values that clients have not submitted yet, including clients that start later. */
   readonly unsubmittedCount: number;
-  /** Number of lines in the longest output of all learners. */
+  /** Number of lines printed by the learner that has printed the most. */
   readonly orderedLineCount: number;
   /** Returns the number of lines that this learner has printed since its start. The result is 0 for other nodes. */
   linesLearnedBy(node: NodeId): number;
@@ -38,8 +38,8 @@ export type LearnedValuesView = {
   /** Values that were submitted and that no learner has printed yet. */
   readonly unlearnedValues: ValueCount;
   /**
-   * Whether the printed lines are known, as at trace level `steps`. Other levels report only the number of submitted
-   * values.
+   * Whether the trace contains the lines that learners print. Only trace level `steps` does. Other levels report only
+   * the number of submitted values.
    */
   readonly hasLearnedLines: boolean;
   /** Number of values that were acknowledged to live clients. */
@@ -72,8 +72,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients end after their last value, as clients of hosted programs do. Values of ended clients still
-     * count.
+     * Whether clients exit by themselves after their last value, as the course's programs do. If so, such an exit does
+     * not count their unacknowledged values as abandoned.
      */
     private readonly mayEnd = false,
   ) {

@@ -13,14 +13,14 @@ import { nodeOfMemberId } from '../paxos/members.js';
 import type { Workload } from '../paxos/workload.js';
 import { formatQuantity, formatList } from './words.js';
 
-/** Maximum length of a displayed operation. The operations of a load are longer, since they are padded. */
+/** Maximum length of a displayed operation. Operations of a generated load are padded, and so exceed it. */
 const shownOperationLengthMax = 40;
 const shownCommandsMax = 3;
 
 /** Returns the operations of a batch, or "no-op". */
 export const batchWords = (batch: string): string => formatBatch(batch, ({ operation }) => shortOperation(operation));
 
-/** Formats a batch. `word` formats each of its first commands. */
+/** Formats a batch. Only its first few commands are shown, each formatted by `word`. */
 export function formatBatch(batch: string, word: (command: Command) => string): string {
   if (batch === noOp) return 'no-op';
   const commands = commandsOf(batch);

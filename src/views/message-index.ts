@@ -33,8 +33,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Part numbers are counted from the first message of a step. If this message is further from the first one than its
-    // part number says, the step was reported again, and the later report replaces the earlier one.
+    // Within one step, a message is at most `key.part` places after the first one. A larger distance means that the
+    // step was reported a second time. The second report then replaces the first.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -42,8 +42,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // Messages from a node to itself have part numbers, but are not in the list. So the wanted message may be closer to
-    // the first one than its part number says.
+    // The message is at most `key.part` places after the step's first message. It may be closer, since a node's
+    // messages to itself use up part numbers but are not in the list. So search backwards.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;
@@ -51,7 +51,7 @@ export class MessageIndex<Message extends IndexedMessage> {
     return undefined;
   }
 
-  /** Whether the message was in the list and was dropped. */
+  /** Whether the message is so old that it was removed from the list. */
   wasDropped(key: MessageKey): boolean {
     return key.step <= this.#incarnationOf(key).lastDroppedStep;
   }
@@ -89,8 +89,8 @@ export type HeldMessageCopy = {
 };
 
 /**
- * Limit for the held copies. A cluster never holds so many. The limit matters only if many records of released messages
- * are missing.
+ * Maximum number of held copies that are tracked. No cluster holds that many. The limit matters only if the trace lacks
+ * the records of many releases.
  */
 const heldCopiesMax = 20_000;
 

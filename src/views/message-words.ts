@@ -256,8 +256,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 }
 
 /**
- * Explains why a node ignored a message. The protocol code writes ballots with node ids. They are replaced by labels
- * here.
+ * Returns the protocol's reason for ignoring a message, with the node id in its ballot replaced by the node's label.
  */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
   reason.replace(/^(prepare|accept|p1a|p2a) (\d+)\.(\d+)\b/, (_, type: string, round: string, node: string) => {

@@ -32,9 +32,7 @@ export type MessageState =
   | 'held'
   | 'duplicated'
   | 'refused'
-  /**
-   * The message arrived, but too late to matter, since it belongs to an old ballot of the receiver or to an old decree.
-   */
+  /** The message arrived too late to matter: it answers an old ballot of the receiver, or belongs to an old decree. */
   | 'late'
   /** The message was sent to a process that had ended. */
   | 'no receiver';
@@ -42,7 +40,7 @@ export type MessageState =
 export type MessageView = {
   /** A number that increases by one for each message. */
   readonly id: number;
-  /** The number of the record that reports the sending. The first record is 1. */
+  /** The number of the trace record in which the message is sent. The first record is 1. */
   readonly event: number;
   readonly key: MessageKey;
   readonly to: NodeId;
@@ -59,7 +57,7 @@ export type MessageView = {
 
 export type MessagesView = {
   readonly messagesMax: number;
-  /** The messages in the order in which their sends were reported. There are at most a quarter more than the limit. */
+  /** The messages in the order in which their sends were reported. The list may exceed `messagesMax` by a quarter. */
   readonly messages: readonly MessageView[];
   /** Number of older messages that were dropped. */
   readonly dropped: number;
@@ -81,8 +79,8 @@ type MessageOutcome = {
 };
 
 /**
- * Maximum number of fates that wait for the report of their message, since a fate may be reported before the message
- * itself.
+ * A message's fate (delivered, lost, ...) may be reported before its send. At most this many such fates are kept until
+ * the send is reported.
  */
 const outcomesBeforeSendMax = 4_096;
 
@@ -260,8 +258,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // One copy has already arrived or was lost, so the fate of another copy changes nothing. Only the state 'duplicated'
-  // is still set, and an arrival does not replace it.
+  // The first copy that arrives or is lost settles the message's state. Later copies can only change it to
+  // 'duplicated'. That state stays, even when a copy is then delivered.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;
@@ -284,7 +282,7 @@ function answeredBallot(message: Message): Ballot | null {
   return message.type === 'accepted' ? message.proposal.ballot : null;
 }
 
-// Finds messages of a replicated log that came too late to matter: replies to an old ballot, and second replies to a
+// Finds messages of a replicated log that came too late to matter: replies to an old ballot, and duplicate replies to a
 // client.
 
 /** The latest ballot at which a replica was a candidate or leader. */
@@ -298,7 +296,7 @@ class LateLogMessages {
     return forkInto(new LateLogMessages(), this);
   }
 
-  /** Processes a step. Call it only after the delivery of the step's messages was recorded. */
+  /** Tracks the node's own ballot. Call it after `lateMessageReason`, which needs the ballot from before the step. */
   fold({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'scout') this.own.set(node, { ballot: effect.ballot, isOver: false });

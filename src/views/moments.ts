@@ -8,9 +8,10 @@ import { createEventLog } from './sentences/event-log.js';
 export const momentExamples = '2.0s, slot 7, 1.p2, event 92 or words of the log';
 
 /**
- * Returns the number of the event, or null. The first event is 1. "2.0s" finds the last event up to that time, "slot 7"
- * the event that chose the value of the slot, and "1.p2" the first event of that ballot. The search for words starts
- * behind the event `after`.
+ * Returns the number of the event that `moment` describes (from 1), or null.
+ * - "2.0s" finds the last event up to that time.
+ * - "slot 7" finds the event that chose the value of that slot.
+ * - Other text, such as the ballot "1.p2", finds the first event with these words after the event number `after`.
  */
 export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0): number | null {
   const [, digits, unit] = /^(\d+(?:\.\d+)?) ?(ms|s)$/.exec(moment) ?? [];
@@ -68,9 +69,6 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/**
- * Maximum numbers of turning points and log lines that are kept during the search. Only those of the latest record are
- * needed.
- */
+/** Limits for the turning points and event log lines that the search keeps. It needs only the latest record's. */
 const turningPointsMax = 20;
 const linesMax = 100;

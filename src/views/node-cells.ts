@@ -108,7 +108,7 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
   return learnedValues;
 }
 
-/** Whether the node keeps its full row if there is little room. Only nodes with ballots do. */
+/** Whether the node keeps its full row when room is short: proposers, acceptors, replicas and hosted programs do. */
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
@@ -169,7 +169,7 @@ function clientProgressText({ client }: NodeView): string {
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
-/** Returns both numbers in a short form, since a cell has at most nine characters. */
+/** Returns a text such as "120 -3" for 120 done and 3 pending, since a cell has at most nine characters. */
 const doneAndPendingText = (done: number, open: number | string): string =>
   open === 0 || open === '' ? `${done}` : `${done} -${open}`;
 
@@ -183,8 +183,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // The leader has a mark, so its role is not shown. For all other members, the number of slots is more important than
-  // the word "member".
+  // A member shows its slot numbers instead of its role: the leader already has a mark, and "member" says little.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return doneAndPendingText(slot, lagging);
 }
@@ -233,7 +232,7 @@ function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
 }
 
-/** Returns the number of values that a client received, or that a learner printed. */
+/** Returns the number of values that a client was given to submit, or that a learner printed. */
 export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
   const given = cluster.nodes.get(node)?.client?.invokedOperations;
   if (given !== undefined) return `${formatThousands(given)} given`;

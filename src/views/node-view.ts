@@ -15,8 +15,8 @@ import type { LogSettings } from '../paxos/log-settings.js';
 import type { Workload } from '../paxos/workload.js';
 
 /**
- * The state of a process. 'later' means that its planned start has not come yet. 'unheard' means that the state is
- * unknown, since the node was started by hand and does not report.
+ * The state of a process. 'later': its planned start is still to come. 'unheard': unknown, since the node was started
+ * by hand and does not report.
  */
 export type ProcessState = 'later' | 'starting' | 'up' | 'paused' | 'stopped' | 'killed' | 'crashed' | 'unheard';
 
@@ -64,7 +64,7 @@ export type NodeView = {
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */
   readonly client: LogClientView | null;
-  /** The state of a hosted program, or of a client that asked one; null for all other nodes. */
+  /** The state of a hosted program, or of a client that has sent a request to one; null for all other nodes. */
   readonly hostedNode: HostedNodeView | null;
   /** Timers that the node has set. waits.ts decides which timers matter. */
   readonly waits: readonly Wait[];
@@ -73,10 +73,10 @@ export type NodeView = {
 /** A timer that has not fired. */
 export type Wait = {
   readonly timer: Timer;
-  /** The node's action after the wait, such as "retries in". The remaining seconds are shown after these words. */
+  /** The words shown before the remaining seconds, such as "retries in". */
   readonly words: string;
   readonly setAtMs: number;
-  /** The longest possible delay at full pace, since the node chooses a random delay. */
+  /** The upper bound of the timer's random delay, at full pace. */
   readonly maxMs: number;
 };
 
@@ -84,7 +84,7 @@ export type HostedNodeView = {
   /** Number of client requests to this node since the start of the run, even before a restart. */
   readonly requestCount: number;
   readonly answeredCount: number;
-  /** The latest line of the program's log. This may also be a line on standard output that is not a message. */
+  /** The latest line that the program logged. A line on standard output counts too, if it is not a message. */
   readonly lastPrintedLine: string;
   /** The node to which a client sent its latest request. */
   readonly lastAskedNode: NodeId | null;
@@ -144,14 +144,14 @@ export type ReplicaView = {
   readonly lastAcceptedSlot: Slot | null;
   readonly lastAppliedSlot: Slot | null;
   /**
-   * The range of slots that an acceptor of an atomic broadcast knows. The acceptor has all decisions below
-   * `decidedBelow`. It has accepted nothing from `endSlot` on.
+   * Only for an acceptor of an atomic broadcast: it has all decisions below `decidedBelow`, and has accepted nothing at
+   * or above `endSlot`.
    */
   readonly decidedBelow: Slot | null;
   readonly endSlot: Slot | null;
   /** The number of the latest configuration that the replica knows. */
   readonly configurationNumber: number | null;
-  /** The end of the latest snapshot, which contains all slots below this one. */
+  /** The latest snapshot covers all slots below this one. */
   readonly snapshotSlot: Slot | null;
   /** Whether the replica fetches missing slots from other replicas. */
   readonly isCatchingUp: boolean;
@@ -211,8 +211,8 @@ export const emptyClientView: LogClientView = {
 };
 
 /**
- * Returns the configuration for the next slot to be decided. If no configuration is known, returns the first members of
- * the preset.
+ * Returns the configuration for the next slot to be decided. If all known configurations begin later, returns the
+ * oldest of them. The result is null if none is known.
  */
 export function currentConfiguration({ lastDecidedSlot, configurations }: LogClusterView): MemberConfiguration | null {
   const next = lastDecidedSlot === null ? 0 : lastDecidedSlot + 1;

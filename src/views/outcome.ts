@@ -99,7 +99,7 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // The header has no room for the reason of this warning. The page of an acceptor explains it.
+  // The header has no room to say why. The acceptor's page explains it.
   const noSpare =
     cluster.preset?.storage === 'disk' ? 'losing a disk is unsafe now' : 'losing an acceptor is unsafe now';
   return [
@@ -137,20 +137,20 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// An atomic broadcast could split into two runs. If a quorum of acceptors has not stored the configuration, these
-// acceptors may begin a new run, which may decide other values. So the acceptors without a stored configuration must be
-// fewer than a quorum. An acceptor that has lost its disk counts as one of them.
+// An atomic broadcast can split into two runs: a quorum of acceptors that have not stored the configuration could start
+// a new run and decide other values. So such acceptors must stay fewer than a quorum. An acceptor that has lost its
+// disk is one of them.
 
 /**
- * Returns how many more acceptors may lose their disks. The result is null if this number is unknown, or for other
- * protocols.
+ * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
+ * is unknown, and for other protocols.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
   return unconfigured === null ? null : Math.max(0, phase1QuorumSize(cluster) - 1 - unconfigured.size);
 }
 
-/** Whether a second run could begin if this acceptor restarts with an empty disk. */
+/** Whether the broadcast could split into two runs (see above) if this acceptor restarts with an empty disk. */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
   return unconfigured !== null && unconfigured.add(node).size >= phase1QuorumSize(cluster);

@@ -19,7 +19,7 @@ function escapeCharacter(character: string): string {
   return namedEscapes[character] ?? (code <= 0xff ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`);
 }
 
-// Shortens text of clients for diagrams, since a value may be as long as a datagram.
+// Shortens clients' values for diagrams, since a value may be as long as a datagram.
 
 /** Returns at most `charactersMax` characters. If the text was cut, its last character is an ellipsis. */
 export function limitTextLength(text: string, charactersMax: number): string {

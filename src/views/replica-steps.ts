@@ -21,7 +21,7 @@ export function addReplicaState(node: MutableNode, log: LogClusterFold): Mutable
 }
 
 /**
- * Sets the numbers of messages and operations at trace levels without steps. These numbers count from the start of the
+ * Sets the message and operation counters, for trace levels other than `steps`. They are totals since the start of the
  * incarnation.
  */
 export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
@@ -43,8 +43,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of configurations that are kept. More are never needed, since a configuration takes effect soon after its
- * command: one window of slots later.
+ * Number of configurations that are kept. This is enough, since a configuration takes effect soon: one window of slots
+ * after the command that created it.
  */
 const configurationsMax = 16;
 
@@ -147,7 +147,7 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // If `leaving` or `change` is set, the leader still works. It only waits to complete a membership change.
+        // If `leaving` or `change` is set, only a membership change is blocked, and the log itself keeps running.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -186,7 +186,7 @@ export class LogClusterFold implements LogClusterView {
         replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
         break;
       case 'proposed':
-        break; // The node's effect 'accepted' reports the same.
+        break; // The row is updated by the leader's own 'accepted' event instead.
       case 'applied':
         this.#apply(replica, fact.slot, fact.history);
         break;
@@ -226,7 +226,7 @@ export class LogClusterFold implements LogClusterView {
         for (const each of record.records) this.#foldPersist(node, replica, each);
         break;
       case 'log-round':
-        break; // The effect 'scout' reports the round.
+        break; // The row gets the round from the 'scout' effect instead.
     }
   }
 
@@ -247,7 +247,7 @@ export class LogClusterFold implements LogClusterView {
   }
 
   #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
-    // This ballot is older than the current one, so the node had already given up the old ballot.
+    // The pre-empted ballot is older than the node's current one, so the node has already given it up.
     if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
     this.#stepDown(node, replica);
   }

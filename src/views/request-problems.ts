@@ -113,8 +113,8 @@ export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash
 }
 
 /**
- * Returns the names of the messages for which a crash of this node can be planned at this crash point. If `node` is
- * null, returns the names for all nodes.
+ * Returns the names of the messages on which `node` can be made to crash at this crash point. If `node` is null,
+ * returns the names for all nodes.
  */
 export function messageNamesForCrash(
   configuration: ClusterLayout,

@@ -11,7 +11,7 @@ import { formatThousands } from './words.js';
 import { askedProgram } from './step.js';
 import { forkInto } from './fork.js';
 
-/** For each workload, the field of a request with the added value, and the field of an answer with all values. */
+/** For each workload, `added` names the request field with a new value, and `read` the reply field with all values. */
 const valueFields: {
   readonly [Name in HostedSettings['workload']]?: { readonly added: string; readonly read: string };
 } = {
@@ -19,10 +19,7 @@ const valueFields: {
   'g-set': { added: 'element', read: 'value' },
 };
 
-/**
- * Precision of the measured times. Each bucket is narrower than a hundredth of its times, since users compare these
- * times with a limit.
- */
+/** Precision of the measured times: below 1 %, since users compare these times with a limit. */
 const subBucketBits = 7;
 
 class TimeSamples {
@@ -49,14 +46,14 @@ class TimeSamples {
 /** An acknowledged value that was missing in the latest read from at least one node. */
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
-  /** Start of the latest read in which the value was missing. */
+  /** The start time of the latest read that did not return the value. */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
 };
 
 /**
- * Whether the record shows a fault that tests the programs. All programs are killed at the end of a run, so a kill
- * counts only when the program starts again.
+ * Whether the record shows a fault that tests the programs. A kill counts only once the program restarts, since every
+ * run ends by killing all programs.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||

@@ -52,9 +52,7 @@ export type SlotsView = {
   /** The highest slot with a proposal or decision; null if there is none. */
   readonly lastSlot: Slot | null;
   readonly droppedSlots: number;
-  /**
-   * Returns the slot, or null if nothing is known about it. If a higher slot is known, such an unknown slot is a hole.
-   */
+  /** Returns the slot, or null if nothing is known about it. An unknown slot below a known one is a hole in the log. */
   slotAt(slot: number): SlotView | null;
   /** Returns the client that opened this session, or null. */
   clientOf(session: number): NodeId | null;
@@ -204,8 +202,8 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // If the trace begins in the middle of the log, it lacks the lower slots. These slots are decided, so they must not
-    // be shown as holes.
+    // If the trace begins in the middle of the replicated log, it lacks the lower slots. They are decided, so they must
+    // not be shown as holes.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }
@@ -220,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // A configuration is announced long before the slot in which it takes effect. So the announcement alone does not
-    // make this slot the latest one.
+    // A configuration is announced long before the slot in which it takes effect. So only a proposal or a decision
+    // moves `last` forward.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

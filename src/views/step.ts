@@ -55,8 +55,8 @@ export const messageKeyText = ({ from, incarnation, step, part }: MessageKey): s
   `${from} ${incarnation} ${step} ${part}`;
 
 /**
- * Removes the reference from a step to the message that caused it. Use it where the record of this message may be left
- * out.
+ * Removes a step's `cause`, the reference to the message that it received. Use it when the record that sent this
+ * message might be missing.
  */
 export const withoutCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null ? { ...record, cause: null } : record;

@@ -27,15 +27,14 @@ export type TrafficView = {
   /** Number of pending operations of live clients. */
   readonly outstandingOperations: number;
   /**
-   * Returns the latest complete seconds up to the time of the run, the newest one last. Seconds without traffic are
-   * included.
+   * Returns the last `count` complete seconds before `atMs`, the oldest first. Seconds without traffic are included.
    */
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns the average of the latest seconds, including the current one. */
   currentTraffic(atMs: number): CurrentTraffic;
   /** Returns the cost of a run of hosted programs; null for all other runs. */
   cost(): RunCost | null;
-  /** Whether there were any faults so far. Always true in runs without hosted programs. */
+  /** Whether any fault has occurred so far. This is tracked only for hosted programs, and is true in all other runs. */
   readonly hadFaults: boolean;
 };
 
@@ -79,7 +78,7 @@ class TrafficFold implements UpdatableTrafficView {
   private readonly seconds = new Map<number, MutableSecond>();
   /** Start times of pending operations, by client and sequence number. */
   private readonly open = new Map<NodeId, Map<number, number>>();
-  /** Totals of each client. They are used at trace levels without steps. */
+  /** The latest operation totals of each client, for trace levels other than `steps`. */
   private readonly totals = new Map<NodeId, ClientTotals>();
   private topSlot = -1;
   private newest = 0;
@@ -133,8 +132,8 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   /**
-   * Processes the totals of a client, which are reported at trace levels without steps. These totals count from the
-   * start of the incarnation.
+   * Processes a client's counters, which replace its steps at the coarser trace levels. They are totals since the start
+   * of the incarnation.
    */
   #foldCounts({ node, incarnation, invoked, answered, latencies, atMs }: ActivityCountsRecord): void {
     const known = this.totals.get(node);

@@ -7,7 +7,7 @@ import { requestSendsMax } from '../paxos/single/timing.js';
 import type { StepRecord } from '../schema/trace.js';
 import { type ClusterView, membershipStatusOf, type NodeView, type Wait } from './node-view.js';
 
-/** Effects which show that an answer came. The timer still fires later, but the node ignores it. */
+/** Effects that show that the awaited answer arrived. The timer still fires later, but the node ignores it. */
 const answerEffects: ReadonlySet<Effect['type']> = new Set<Effect['type']>([
   ...(['propose', 'preempted', 'chosen', 'decide', 'respond'] as const),
   ...(['adopted', 'leader-changed', 'configured'] as const),
@@ -48,21 +48,21 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
 
 /**
- * Whether the timer fires regularly. Each time, the node resends only those messages that were already sent when the
- * timer fired before.
+ * Whether the timer is a periodic resend. Each tick resends only messages that were sent before the previous tick, so a
+ * new message may wait for two ticks.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
-/** Whether the timer belongs to the ring election. Any message shows that the election continues, and ends the wait. */
+/** Whether the timer belongs to the ring election. Any received message counts as progress and ends such a wait. */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
 /** Whether the timer is one of those that start an election or a search for a leader. */
 const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout' || type === 'acceptor-probe';
 
 /**
- * Returns the words for a timer, or null if the timer is routine. Some timers have an effect only if an answer is
- * missing. Such a timer is routine when it is set for the first time, since the answer usually arrives before it fires.
+ * Returns the words for a timer, or null if it is not worth showing. Some timers act only if an answer is missing.
+ * Their first attempt is not shown, since the answer usually arrives in time.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -100,7 +100,7 @@ function timerWords(timer: Timer, effects: readonly Effect[], configuration: Clu
   }
 }
 
-/** Returns the proposer after the one that this step asks, or null if there is only one. */
+/** Returns the next proposer in turn after the one that gets this step's request. Null if there is no other. */
 function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout): NodeId | null {
   const [asked] = effects.flatMap((effect) =>
     effect.type === 'send' && effect.message.type === 'request' ? effect.to : [],
@@ -112,7 +112,7 @@ function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout):
 /** Minimum length of a wait that is shown. A shorter wait is over before a user has read the text. */
 const shownWaitMinMs = 500;
 
-/** A wait that is shown. `leftMs` is the longest time until the timer fires, in the time that the screen shows. */
+/** A wait that is shown. `leftMs` is the longest time until the timer fires, at the current pace. */
 export type CurrentWait = Wait & { readonly leftMs: number };
 
 /** The state of the run at one moment. */
@@ -130,7 +130,8 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
 }
 
 /**
- * Whether the wait matters now. Election timers matter only without a leader. In a log, they matter only for members.
+ * Whether the wait is worth showing now. An election timer is shown only while there is no leader, and in a replicated
+ * log only on members.
  */
 function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView }: ClusterView): boolean {
   if (!isElectionTimer(timer)) return true;

@@ -2,7 +2,7 @@
 
 export type SearchedText = {
   readonly title: string;
-  /** Other titles and single words, separated by commas. They count as much as the title. */
+  /** Alternative titles and keywords, separated by commas. They count as much as the title. */
   readonly words?: string;
   readonly text: string;
   /** Factor for the rank of this kind of text. The default is 1. */
@@ -56,7 +56,7 @@ export function searchByWords<Item extends object>(
   return { items: found, fits: best.share >= fittingShareMin };
 }
 
-/** Items with a smaller share of the typed words have only words such as "what" in common with the query. */
+/** Items that match a smaller share of the query are left out: they match only words such as "what". */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
 const scoreShareMin = 0.3;

@@ -38,8 +38,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
 }
 
 /**
- * Says why a change of the members is not complete. The nodes in `lacking` still need the log. The nodes in `leaving`
- * must run until the others have the log.
+ * Says why a membership change is not complete. The nodes in `lacking` still need the log, and the nodes in `leaving`
+ * must keep running until they have it.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const what =

@@ -32,10 +32,9 @@ const localHosts = ['localhost', '127.0.0.1'];
 const replicasMax = 63;
 
 /**
- * Parses the file. `f` is the number of failures that the user wants to tolerate. If `f` is null, the number of
- * failures is computed from the number of lines. Blank lines and comments with # are skipped. A line with another host
- * than this one is a mistake, and the error contains `remoteHostAdvice`. If `remoteHostAdvice` is null, other hosts are
- * accepted.
+ * Parses the file, skipping blank lines and # comments. `f` is the number of failures to tolerate, or null to derive it
+ * from the number of lines. `remoteHostAdvice` is the error text for a line that names a remote host, or null to allow
+ * remote hosts.
  */
 export function parseReplicasConfig(
   text: string,

@@ -24,7 +24,7 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/** Returns the reason why a file cannot be the configuration of nodes that were started by hand, or null. */
+/** Checks the configuration file of a node that is started by hand. Returns why its kind is wrong, or null. */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;
@@ -79,7 +79,7 @@ function unsupportedFileReason(file: string, text: string): string | null {
  */
 const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \t]*=|[ \t]+\d+[ \t]+[\w-]+[:.]).*/im;
 
-/** Recognises source code and notebooks, which cannot be read. The advice may name another file that can be read. */
+/** Returns advice if the file is Python code or a notebook, such as which file to open instead. Otherwise null. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file)) return `${file}: this is a notebook: paxos-tui play is a playground of the same kind`;
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
@@ -95,7 +95,9 @@ function unsupportedProgramReason(file: string, text: string): string | null {
   return `${file}: this is a program, not a cluster; ${advice ?? other}`;
 }
 
-/** Recognises the scripts of the course on atomic broadcast. */
+/**
+ * Returns advice if the file is a shell script of the atomic broadcast course, which we cannot read. Otherwise null.
+ */
 function unsupportedCourseScriptReason(file: string, text: string): string | null {
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;
   const role = /(?:^|[\\/])(acceptor|proposer|learner|learn|client)\.sh$/.exec(file)?.[1];

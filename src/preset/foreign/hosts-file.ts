@@ -57,8 +57,8 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
 }
 
 /**
- * Checks whether there are as many lines for nodes as the beginning of the file announces. These lines end in con, and
- * come before the lines for clients.
+ * Checks that the file has one node line for each proposer, acceptor and learner that its first lines announce. Node
+ * lines end in `con`, and must come before the client lines.
  */
 function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFile): Mistake | null {
   const late = processes.find(({ isClient }, index) => !isClient && processes[index - 1]?.isClient === true);
@@ -70,7 +70,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   if (nodes === seats) return null;
   const roles = `${formatQuantity(proposers, 'proposer')}, ${formatQuantity(acceptors, 'acceptor')}`;
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} are ${seats} nodes`;
-  // The first line that is too many, or the last line if some are missing.
+  // Blame the first surplus line, or the last line if lines are missing.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return { lineNumber, reason: `${sum}, but ${nodes === 1 ? '1 line ends' : `${nodes} lines end`} in con` };
 }
@@ -79,8 +79,8 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
   roleNames.find((role) => role === word.toUpperCase()) ?? null;
 
 /**
- * Adds the number for a role. Returns the mistake in the line, or null. A role with a wrong number does not count as
- * missing.
+ * Stores the count from a line such as "acceptors 3". Returns the mistake in the line, or null. An invalid count is
+ * stored too, so that the role is not also reported as missing.
  */
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;

@@ -32,7 +32,7 @@ const confKeys: readonly ConfKey[] = [...groupNames, ...optionalKeys];
 const roleAddressPattern = /^\s*(?:client|proposer|acceptor|learner)s?[\s=]+\d+\.\d+\.\d+\.\d+/im;
 
 /**
- * Whether the file configures an atomic broadcast. Such a file has a line in which more than a number follows the role.
+ * Whether the file is a paxos.conf. There a role is followed by an address, while in hosts.txt only a count follows.
  */
 export const isPaxosConf = (text: string): boolean =>
   /^\s*(?:clients|proposers|acceptors|learners)\s(?!\s*\d+\s*(?:#.*)?$)/m.test(text) || roleAddressPattern.test(text);
@@ -41,8 +41,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first words of all lines. If a role occurs in its exact spelling, lines with other spellings of this role are
-   * ignored.
+   * The first word of each line. If the file spells a role exactly (`clients`), other spellings of that role
+   * (`Clients`, `client`) are ignored.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();

@@ -46,7 +46,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
 const localHostsOnlyMessage = 'expected localhost or 127.0.0.1, since every process runs here';
 
 /**
- * Converts config.txt to the replicas of a chat, as in the message log, and one client that waits for the user.
+ * Converts config.txt to a preset of the message log: replicas of the chat app, and one client that waits for the user.
  * `wishedF` is the number of failures that the user wants to tolerate, or null.
  */
 export function readConfigFile(text: string, file: string, wishedF: number | null): UncheckedPresetResult {

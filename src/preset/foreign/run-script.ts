@@ -38,7 +38,8 @@ export function readRunScript(text: string): RunScriptResult {
 }
 
 /**
- * Compares the started processes with the hosts that the script writes. Each process must be started once, in its role.
+ * Compares the processes that the script starts with the hosts.txt that it writes. Each listed process must be started
+ * once, in its role.
  */
 export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { processes }: HostsFile): readonly Mistake[] {
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
@@ -311,9 +312,9 @@ function printedLinesOf(
 }
 
 /**
- * Parses `python3 condriver.py ID` or `python3 clidriver.py ID VALUE PROPOSER`. Older versions are accepted, too: a
- * node has one more argument, which says whether it is the last node. A client without PROPOSER uses the first
- * proposer.
+ * Parses `python3 condriver.py ID` or `python3 clidriver.py ID VALUE PROPOSER`. Two older forms are accepted too:
+ * condriver.py with an extra true or false (whether this is the last node), and clidriver.py without PROPOSER, which
+ * means the first proposer.
  */
 function parseLaunch(words: readonly string[]): Omit<ProcessLaunch, 'lineNumber'> | null {
   const [python = '', ...rest] = words;

@@ -24,8 +24,8 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 }
 
 /**
- * Returns the nodes that need a column. `listedNodes` are the nodes of the layout, without unused services.
- * `otherNodes` are additional nodes that users started.
+ * Returns the nodes that need a column. `listedNodes` are the nodes of the cluster layout, except services that nobody
+ * used. `otherNodes` are additional nodes that users started.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -39,13 +39,13 @@ export function nodesInDiagram(
   return { listedNodes, otherNodes: [...acting].filter((node) => !listedNodes.includes(node)) };
 }
 
-/** Number of nodes above which the nodes of one role share a column. */
+/** A role with more nodes than this may be folded into one shared column. */
 const separateColumnsMax = 3;
 /** Roles whose nodes may share a column. Acceptors and replicas keep their own columns as long as there is room. */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * Sets of roles whose nodes share a column. They are used if the user wants a column for each node, but there is too
- * little room. The first set with which the columns fit is used.
+ * The roles to fold into shared columns when the user wants one column per node and the diagram is too wide. The sets
+ * are tried in order until the columns fit.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
@@ -145,8 +145,7 @@ export function drawDiagramRow(
     drawArrowLine(cells, from, [...ends.keys()], columnWidth);
     for (const [place, counts] of ends) if (place !== from) drawArrowHead(cells, place, from, counts, columnWidth);
     for (const node of row.nodes) cells[lifelineOffsets.get(node) ?? from] = diagramCharacters.event;
-    // Messages between nodes of the same column have no arrow. Instead, the number of these messages stands beside the
-    // node.
+    // Messages within one column have no arrow. Their count is drawn beside the node instead.
     const own = ends.get(from);
     if (own !== undefined) cells[from + 1] = countCharacter(own.arrived + own.open + own.lost);
   }
@@ -194,8 +193,8 @@ function drawArrowLine(cells: string[], from: number, places: readonly number[],
 }
 
 /**
- * Draws arrowheads at the receiver. Messages that have arrived, are in flight or are lost have different arrowheads. If
- * several messages share an arrowhead, their number follows.
+ * Draws the arrowheads at the receiver: one kind each for arrived, in-flight and lost messages. An arrowhead that
+ * stands for several messages has their count beside it.
  */
 function drawArrowHead(cells: string[], place: number, from: number, counts: CountByArrowEnd, step: number): void {
   const toRight = place > from;

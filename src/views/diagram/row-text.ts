@@ -31,7 +31,7 @@ export type DiagramNames = ProtocolWords & {
 
 type ProtocolWords = {
   valueText(value: string): string;
-  /** The words after "leads", such as "from now on" or "the election". */
+  /** The phrase that completes "r0 leads ...", such as "from now on" or "the election". */
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
@@ -58,10 +58,7 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
   };
 }
 
-/**
- * Maximum number of names for nodes that do the same. If there are more nodes, the number of the other nodes replaces
- * the last name.
- */
+/** Maximum number of node names in a merged row. With more nodes, a count such as "5 more" replaces the last name. */
 const actingNodeNamesMax = 4;
 
 /**
@@ -82,8 +79,8 @@ export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string
   rowActions(row, diagramNames).join('; ');
 
 /**
- * Returns the sentence, shortened to one row. A client with a high load sends and receives dozens of messages in one
- * step.
+ * Returns the sentence, shortened to one row. It can be long, since a busy client sends and receives dozens of messages
+ * in one step.
  */
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   shortenActions(rowActions(row, diagramNames)).join('; ');
@@ -149,7 +146,7 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds the sent messages to the sentences. Each message type is named at most once. A type is left out if a sentence
+ * Adds texts about the sent messages to the sentences in `told`. Each text is added at most once, and not if a sentence
  * begins with the same verb. If `isNews` is true, the sentences already report something new, so only replies to
  * clients are added.
  */

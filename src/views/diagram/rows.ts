@@ -19,8 +19,8 @@ export type DiagramRow = {
   readonly mergedEvents: readonly number[];
   readonly atMs: number;
   /**
-   * The acting nodes. A row has several nodes if all of them did the same, and no message passed between them. For
-   * events of the whole cluster, the list is empty.
+   * The acting nodes. Several nodes share a row if they did the same and no message passed between them. The list is
+   * empty for events of the whole cluster.
    */
   readonly nodes: readonly NodeId[];
   /** The sent messages, one for each receiver. Each one is updated until its fate is known. */
@@ -46,14 +46,10 @@ type MutableDiagramRow = DiagramRow & {
 };
 type NumberedItem = { readonly id: number; readonly event: number };
 
-/**
- * Maximum time between equal steps of two nodes that share a row. Only the latest rows are searched for an equal step.
- */
+/** Equal steps of two nodes share a row if they are at most this far apart. Only the latest rows are searched. */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/**
- * If another row has shown a log line within this time, a row leaves the line out. But it must keep at least one line.
- */
+/** A row omits an event log line that another row showed within this time, unless it would have no line left. */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -155,7 +151,7 @@ export class DiagramRows {
     this.rows.push(row);
   }
 
-  /** Removes lines that another row has already reported. If no line would remain, all lines are kept. */
+  /** Removes lines that a recent row already shows. If no line would remain, all lines are kept. */
   #withoutRepeatedLines(lines: readonly EventLogLine[], atMs: number): readonly EventLogLine[] {
     const news = lines.filter(({ level }) => level !== 'debug');
     if (news.length < 2) return lines;
@@ -199,7 +195,7 @@ const hasArrivedAt = ({ to, endedAtMs }: MessageView, node: NodeId, atMs: number
 const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
-/** Returns the first event for which no item was dropped. */
+/** Returns the first event whose items are certainly all still in the list, which drops its oldest items. */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;
 
@@ -252,8 +248,8 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
   isWhole ? messages : messages.filter(({ message }) => !isRoutineMessage(message));
 
 /**
- * Whether the row is shown at this level of the log. At level `info`, the row must have news, or a message that is not
- * routine.
+ * Whether the row is shown at this level of the event log. At level `info`, the row needs a line of at least that
+ * level, a turning point, or a message that is not routine.
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

@@ -46,7 +46,7 @@ export type TurningPoints = {
   /** Number of older turning points that were dropped. */
   readonly dropped: number;
   fold(record: TraceRecord): void;
-  /** The part of the state that needs most memory. It is plain data, so that it can be stored separately. */
+  /** The bulk of the state. It is plain data, so that it can be stored separately. */
   readonly savedState: SavedTurningPoints;
   /** Returns an independent copy. If `kept` is given, it replaces the `savedState` of the copy. */
   fork(kept?: SavedTurningPoints): TurningPoints;
@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Limit for the tracked decrees and slots. Recently chosen decrees and slots are tracked, too, since nodes may accept
- * their values again.
+ * Maximum number of tracked decrees or slots. Recently chosen ones stay tracked, since nodes may accept their values
+ * again.
  */
 const trackedDecreesMax = 5_000;
 

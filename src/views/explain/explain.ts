@@ -193,8 +193,7 @@ export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();
-  // Steps for earlier decrees have no effect on the current decree. So from the time before the current decree, only
-  // the starts of nodes are read.
+  // Steps of earlier decrees do not affect the current one. So they are skipped, except for node starts.
   const opened = records.findLastIndex(({ kind }) => kind === 'decree');
   for (const [index, record] of records.slice(0, -1).entries()) {
     if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);

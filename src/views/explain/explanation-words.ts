@@ -21,8 +21,8 @@ export const quorumProgressText = (count: number, { quorumSize }: VotingStatus):
   `${count} of the ${quorumSize} that make a quorum`;
 
 /**
- * Returns a text such as "Oppenheimer, Amy's value". The text names the node that submitted the value first, unless
- * this is the acting node.
+ * Returns the value with the node that first submitted it, as in "Oppenheimer, Amy's value". The submitter is left out
+ * if it is `speaker`.
  */
 export function valueWithSubmitter(step: StepToExplain, value: string, speaker: NodeId): string {
   const owner = step.statusBefore.submitterByValue.get(value);

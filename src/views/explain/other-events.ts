@@ -70,7 +70,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
   if (record.effects.length === 0) return [`This timer of ${self} is outdated: nothing happens.`];
-  if (isLogTimer(timer)) return []; // The playground has only single decrees, and thus no such timers.
+  if (isLogTimer(timer)) return []; // The playground runs only single-decree Paxos, which has no such timers.
   switch (timer.type) {
     case 'back-off':
       return [`${self} ${retryText(step)}.`, ...explainNewBallot(step)];

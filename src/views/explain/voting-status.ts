@@ -35,8 +35,8 @@ export type BallotProgress = {
 };
 
 /**
- * A proposal and the acceptors that voted for it, in the order of their votes. The votes count even if no other node
- * knows about them.
+ * A proposal and the acceptors that voted for it, in the order of their votes. A vote counts even if no other node has
+ * received it.
  */
 export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
 

@@ -135,7 +135,7 @@ function explainSecondValue(step: StepToExplain, input: Input): string[] | null 
   ];
 }
 
-/** Explains that the node answers a query with a decision that it does not know. */
+/** Explains that the node answers a query with a decision, although it has not learned one. */
 function explainFalseQueryReply(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const decision = findSentMessage(step.record, 'decision');
   if (message?.type !== 'query' || decision === null || step.statusBefore.hasLearned(step.record.node)) return null;

@@ -119,7 +119,7 @@ export function noSuchNodeText(word: string, names: NamedNodes): string {
   return `There is no node ${word}${hint === '' ? `: ${nodeRangesText(known)}.` : hint}`;
 }
 
-/** Returns the first and last label of each letter, as in "p0 to p2, a3 to a5, acceptors, ...". */
+/** Shortens labels with the same letter to a range, as in "p0 to p2, a3 to a5, acceptors, ...". */
 function nodeRangesText(names: readonly string[]): string {
   const ranges: { readonly first: string; last: string }[] = [];
   for (const name of names) {
@@ -189,7 +189,7 @@ export function nodesText(nodes: readonly NodeId[], names: NamedNodes): string {
 
 // Ratios, as users type and read them.
 
-/** Ratios are rounded to multiples of 1 divided by this number, so that 28.9% is exactly 0.289. */
+/** Ratios are rounded to six decimal places, so that 28.9% is exactly 0.289. */
 const ratioPrecision = 1_000_000;
 
 /**

@@ -15,9 +15,7 @@ import type { NodeFaultRequest } from '../../schema/node-faults.js';
 /** The rules and groups of the network, without the seed. */
 export type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
 
-/**
- * A set of links, defined by the nodes at both ends. The nodes are in ascending order, and null stands for all nodes.
- */
+/** A set of links, given by their senders and receivers. Node lists are sorted, and null stands for all nodes. */
 export type AffectedLinks =
   | { readonly type: 'links'; readonly from: readonly NodeId[] | null; readonly to: readonly NodeId[] | null }
   /** All links from and to these nodes. */
@@ -54,7 +52,7 @@ export const coversAllLinks = (where: AffectedLinks): boolean =>
 export const isLinkCut = ({ effect, affectedLinks, types }: LinkFault): boolean =>
   effect.kind === 'loss' && effect.ratio >= 1 && types === null && !coversAllLinks(affectedLinks);
 
-/** Whether the fault has no effect. Requesting a ratio or delay of zero removes a fault. */
+/** Whether the fault has no effect, such as a ratio or delay of zero. Users request such a fault to remove one. */
 export function hasNoEffect(harm: FaultEffect): boolean {
   switch (harm.kind) {
     case 'delay':
@@ -96,8 +94,8 @@ export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): rea
 }
 
 /**
- * Returns the faults in the order of the rules. Rules with the same effect are combined if they cover all links between
- * two groups.
+ * Returns the faults in the order of the rules. Rules with the same effect become one fault if together they cover all
+ * links between two groups of nodes.
  */
 export function faultsFromRules(rules: readonly FaultRule[]): readonly LinkFault[] {
   const alike = new Map<
@@ -145,7 +143,7 @@ function effectsOfRule(rule: FaultRule): readonly FaultEffect[] {
   return harms;
 }
 
-/** For each kind of effect, the fields of a rule with the values that mean "no effect". */
+/** For each kind of effect, the field values that switch the effect off in a rule. */
 const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<FaultRule> } = {
   loss: { lossRatio: 0 },
   burst: { burst: null },

@@ -33,7 +33,7 @@ import {
   unknownTypeText,
 } from './fault-grammar.js';
 
-/** Parses the words after the verb. `example` returns a possible crash of a node, for error messages. */
+/** Parses the words after the verb. `example` returns valid arguments of `crash` for a node, for error messages. */
 type FaultParser<Value> = (
   words: readonly string[],
   names: NamedNodes,
@@ -53,8 +53,8 @@ export type FaultTarget = {
 export type NodeFaultExample = {
   readonly nodeLabel: string;
   /**
-   * Arguments of a crash that can happen in this cluster. A client never writes to its disk, so its example of a torn
-   * write is about another node.
+   * Example arguments for the command `crash` that are valid in this cluster. A client never writes to its disk, so for
+   * a client `tornWriteArguments` names another node.
    */
   readonly crashArguments: string;
   readonly tornWriteArguments: string;
@@ -79,11 +79,11 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /** The state of the node in a few words. These three texts follow the label of the node. */
+  /** The node's state in a few words. This text and the next two are printed after the node's label. */
   stateText(fault: NodeFault<Name>): string;
   /** The change and what it means, for the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
-  /** The answer of a scenario. */
+  /** The result that a scenario prints for the fault's command. */
   scenarioText(fault: NodeFault<Name>): string;
   /** Describes the fault in the plan of a preset. */
   planText(fault: NodeFault<Name>, label: string): string;
@@ -94,15 +94,15 @@ type NodeFaultKind<Name extends NodeFaultName> = {
 /** One of the two states of a fault that is either on or off. */
 type FaultState<Name extends NodeFaultName> = {
   readonly fault: NodeFault<Name>;
-  /** The command that brings about this state: "lie a3". */
+  /** The verb of the command that sets this state, such as "lie" in "lie a3". */
   readonly verb: string;
   /** What the node has in this state, with its article: "a lying disk". */
   readonly has: string;
-  /** What follows from this state. */
+  /** The consequence of this state, in words. */
   readonly effect: string;
 };
 
-/** Whether a fault has this state. A request also has a node, which does not matter here. */
+/** Whether `fault` matches all fields of `state`. Extra fields, such as the node of a request, are ignored. */
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 

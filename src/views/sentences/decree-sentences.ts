@@ -60,8 +60,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // If the step only sets the next timer, the election is still in progress or already over. Otherwise the node
-      // starts the election again.
+      // The timer restarts the election only if the step does more than set the next timer. Otherwise the election is
+      // still in progress or already over.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received nothing from the election for a while: starts it again')
         : null;
@@ -149,7 +149,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'persist':
     case 'set-timer':
     case 'print':
-      return null; // The effects that follow from these inputs have sentences.
+      return null; // These effects need no sentence of their own.
     default:
       return unreachable(effect);
   }
@@ -168,8 +168,8 @@ function receivedDecisionText(
 }
 
 /**
- * Returns the sentence for a client that submits a value after it has learned the decision. The client gets the same
- * decision as its answer.
+ * Returns the sentence for a client that submits a value although it has already learned the decision. The answer only
+ * repeats that decision.
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -283,8 +283,8 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label)),
       );
     case 'role':
-      // A role message is new in the step that wins the election, and START is new in the step that starts the node.
-      // All other steps repeat these messages.
+      // Role messages are first sent in the step that wins the election, and START in the step that starts the node. In
+      // any other step they are resends.
       return hasEffect(record, 'elected')
         ? info(`gives ${manyNodes(to, label)} their roles`)
         : repeatedMessageSentence(to, message, context);
@@ -350,8 +350,8 @@ function promiseSentence(
 }
 
 /**
- * Whether the node has already sent this promise or vote. If this step did not persist it, an earlier step did, or the
- * node is broken and has never persisted it. `voteTracker` distinguishes the two cases.
+ * Whether the node is resending this promise or vote. A step that persists it sends it for the first time. A step that
+ * does not persist it usually resends it, but a broken node may never persist at all. So `voteTracker` is asked, too.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

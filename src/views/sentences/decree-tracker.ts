@@ -124,8 +124,8 @@ export class PendingSubmissions {
   }
 
   /**
-   * Updates the values. Call this only after the sentences about the step were written, since the sentences still need
-   * the old value.
+   * Updates the pending values from a step. Call it only after the step's sentences were written, since they need the
+   * values from before the step.
    */
   fold({ node, input, effects }: StepRecord): void {
     if (input.type === 'boot') this.open.delete(node);

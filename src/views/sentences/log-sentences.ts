@@ -16,7 +16,7 @@ import { debug, info, type Sentence, type SentenceContext, warning } from './sen
 export type LogSentenceContext = {
   readonly record: StepRecord;
   readonly label: (node: NodeId) => string;
-  /** The tracker of the log. The tracker has already processed the step. */
+  /** The tracker of the replicated log. It has already processed the step. */
   readonly logTracker: LogTracker;
   readonly ballotText: BallotFormatter;
   /** Shortens an operation, and decodes the values of a broadcast. */
@@ -24,7 +24,8 @@ export type LogSentenceContext = {
 };
 
 /**
- * Whether the input is a prepare. After a prepare, replicas follow the candidate, even if it never becomes the leader.
+ * Whether the input is a prepare. A prepare makes a replica follow its sender, which is only a candidate so far and may
+ * never become the leader.
  */
 export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
@@ -334,10 +335,11 @@ const snapshotText = ({
 }): string =>
   `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} (history ${formatDigest(history)})`;
 
-// Sentences about protocol events and counts, which nodes report below trace level `steps`.
+// Sentences about protocol events and counts. Nodes report these instead of steps at the coarser trace levels.
 
 /**
- * Describes protocol events. They are at level debug, since there are many slots, and their values are not reported.
+ * Describes protocol events. Proposing, accepting and applying slots is at level debug, since there are many slots and
+ * the events omit their values.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

@@ -1,6 +1,6 @@
 /**
- * Remembers what the event log has already said about a replicated log, and the votes so far. With this information,
- * sentences can give reasons, and the log does not repeat itself.
+ * Tracks the votes in a replicated log, and what the event log has already said about it. So sentences can give reasons
+ * and avoid repeating themselves.
  */
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
@@ -13,7 +13,7 @@ import { forkInto } from '../fork.js';
 type LeaderVotes = {
   readonly ballot: Ballot;
   readonly votersBySlot: Map<Slot, readonly NodeId[]>;
-  /** The latest decided slots. Later votes for them are not counted. */
+  /** The most recently decided slots. Votes that still arrive for them are not counted. */
   readonly decidedSlots: Set<Slot>;
 };
 
@@ -41,8 +41,8 @@ export class LogTracker {
   constructor(
     readonly settings: LogSettings,
     /**
-     * Whether the protocol code lacks a rule on purpose, as a broken version does. If so, sentences give no reasons,
-     * since a reason could refer to the missing rule.
+     * Whether this is a broken version of Paxos, which omits a rule on purpose. If so, sentences give no reasons, since
+     * a reason might cite the omitted rule.
      */
     readonly lacksRule: boolean,
   ) {}

@@ -46,8 +46,8 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
 }
 
 /**
- * Describes the fate of a message. The sentence names only the sender, since the record does not contain the message.
- * The message pane shows the message itself.
+ * Describes a lost, delayed, held or duplicated message. The record does not contain the message, so the sentence names
+ * only its sender. The message pane shows the content.
  */
 export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node: NodeId) => string): Sentence {
   const { fate, delayMs, message } = record;
@@ -121,13 +121,13 @@ const delayRangeText = (min: number, max: number): string => (min === max ? `${m
 /** Formats a ratio with at most one decimal, such as "20 %" or "0.5 %". */
 const formatPercent = (ratio: number): string => `${Math.round(ratio * 1000) / 10} %`;
 
-// The end of a process, as a state and in words.
+// The exit of a process: the node's resulting state, and a text for the screen.
 
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 
 /**
- * Returns the state of the node after an exit. `announced` is the way in which the supervisor meant to end the process,
- * or null. An unexpected exit counts as a crash, and so does a planned crash.
+ * Returns the state of the node after an exit. `announced` says whether the supervisor meant to stop or kill the
+ * process, if either. An unexpected exit counts as a crash, and so does a planned crash.
  */
 export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | null): ProcessState {
   if (exit.crashPoint !== null || !exit.expected) return 'crashed';

@@ -191,7 +191,7 @@ function clientReplySentence(
   );
 }
 
-/** Describes the answer to a read. The reason is given only once for each leader. */
+/** Describes the answer to a read. Only a leader's first such sentence explains why it may answer. */
 function readServedSentence(index: Slot, { record, logTracker }: LogSentenceContext): Sentence {
   const state = index === 0 ? 'from the initial state' : `from the state after slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
