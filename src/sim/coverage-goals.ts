@@ -43,8 +43,8 @@ const logOnlyCoverageGoals = [
 type LogCoverageGoal = (typeof logOnlyCoverageGoals)[number];
 
 /**
- * Whether a node reports a new decision. A learner reports it with the effect `decide`. An acceptor of a broadcast
- * records up to which slot it knows the decisions.
+ * Whether the effect shows that a node has learned a new decision. A learner emits `decide`. An acceptor of a broadcast
+ * instead persists the slot up to which it knows the decisions.
  */
 const isNewDecision = (effect: Effect): boolean =>
   effect.type === 'decide' || (effect.type === 'persist' && effect.record.type === 'log-known');
@@ -266,15 +266,15 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Nodes whose disk was replaced, so they may not vote. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * Whether the rules lose messages in bursts, and there is no partition. A partition would also explain successive
-   * losses.
+   * Whether the fault rules lose messages in bursts while no partition exists. During a partition, consecutive losses
+   * would not prove a burst.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */
   readonly #lossesInARow = new Map<number, number>();
   /**
-   * The number of the latest step whose message has arrived. The first key is the receiver, the second one the
-   * incarnation of the sender.
+   * The sender's highest step number among the messages that have arrived, by receiver and then by sender incarnation.
+   * A message with a lower number was reordered.
    */
   readonly #latestSteps = new Map<NodeId, Map<number, { step: number }>>();
 
@@ -415,7 +415,7 @@ class TraceCoverageCounter implements CoverageCounter {
     }
   }
 
-  /** Two proposers that were both pre-empted in one decree duel with each other. */
+  /** Records a preemption. Two proposers that were both preempted in one decree count as duelling. */
   #preemption(node: NodeId, decree: number): void {
     this.#markCovered('a pre-emption');
     if (decree !== this.#decree) this.#preempted.clear();

@@ -64,8 +64,8 @@ export function setDiskLying(disk: Disk, isLying: boolean): void {
 }
 
 /**
- * Simulates a crash of the process. An unsynced batch survives completely or not at all, since recovery would cut off a
- * batch of which only a part was written. A checkpoint replaces the file atomically.
+ * Simulates a crash of the process. An unsynced batch survives completely or not at all, since real recovery would
+ * discard a partly written batch. A checkpoint replaces the file atomically.
  */
 export function crashDisk(disk: Disk, keepsUnsynced: boolean): void {
   if (keepsUnsynced) syncBatch(disk);

@@ -73,7 +73,7 @@ export function openNextDecree(world: World): Decree {
   return decree;
 }
 
-/** Restarts the node soon, or only after the cluster has healed. */
+/** Restarts the node after a random delay, if it is still down. The delay may outlast the phase of faults. */
 export function scheduleRestart({ world, random, profile }: FaultContext, node: NodeId): void {
   world.schedule(world.nowMs() + random.between(0, profile.restartDelayMaxMs), () => {
     if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });

@@ -12,10 +12,7 @@ import { pick, type FaultContext, setFaults } from './faults.js';
 /** Maximum virtual time until every request is answered. It is many times longer than any timeout. */
 export const survivorRecoveryMaxMs = 120_000;
 
-/**
- * Maximum time from the end of the faults until a node restarts or stops. A node that waits for an event may stop
- * later.
- */
+/** Maximum random delays before a node restarts, and before the next node stops for good. */
 const restartDelayMaxMs = 1500;
 const stopDelayMaxMs = 2500;
 
@@ -28,9 +25,7 @@ type StopOptions = {
   readonly leavesNodesDown?: boolean;
   /** Whether this node, which is up, may be restarted. */
   mayRestart(node: NodeId): boolean;
-  /**
-   * Each function counts one kind of event, such as elections. A node may stop right after the next event of that kind.
-   */
+  /** Counters of events, such as elections. A node may be stopped right after one of the counters goes up. */
   readonly eventCounters: readonly (() => number)[];
 };
 

@@ -63,8 +63,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Whether a message that a node sends to itself waits for a command like all others. Only requests arrive without a
- * command.
+ * Whether a node's message to itself stays in flight until a scenario command delivers it. This holds for all messages
+ * about a decree except client requests.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -211,8 +211,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Removes held messages whose receivers have exited. The node `restarted` is running again, but has lost its held
- * messages, too.
+ * Removes the messages held at receivers that have exited. This includes the node `restarted`, which is already running
+ * again.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -39,8 +39,8 @@ export type SimulatedEnvironment = {
    */
   startSync(node: NodeId, incarnation: number): void;
   /**
-   * Calls `call` once all messages that arrive at about the same time have arrived. If this function is absent, nodes
-   * handle each message separately.
+   * Runs `call` after the messages that are due at about the same time have arrived, so that a node can handle them as
+   * one batch. If this function is absent, nodes handle each message separately.
    */
   afterReceived?(call: () => void): void;
   /** Returns an unsigned 32-bit number for the session of a client. */
@@ -58,8 +58,8 @@ export type WorldOptions = {
   /** Whether a message of a node to itself is sent over the network like all others. `SharedSettings` explains this. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that are started by hand. Then it is unknown which disk a node had first, so every disk
-   * may vote, and no datagram names the disk of its receiver.
+   * Whether to simulate nodes that are started by hand, without a supervisor. No node then knows another node's
+   * original disk. So a node may vote with any disk, and datagrams do not name the receiver's disk.
    */
   readonly isStandalone?: boolean;
   /**
@@ -104,10 +104,7 @@ export type SimulatedNodes = {
   currentDecree: Decree;
 };
 
-/**
- * The key of the n-th additional process of a node is the node's id plus n times this number. So this key is higher
- * than all node ids.
- */
+/** The n-th extra process of a node has the key `node + n * processKeyStride`, which is higher than any node id. */
 const processKeyStride = nodeIdLimit;
 export const secondProcessKey = (node: NodeId, secondProcess: number): NodeId =>
   (node + secondProcess * processKeyStride) as NodeId;
@@ -169,7 +166,7 @@ const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
   course: false,
 };
 
-/** Starts every process before it starts the protocol on any of them. */
+/** Starts all processes first, and then starts the protocol on each. */
 export function startAllNodes(nodes: SimulatedNodes): void {
   const { preset, seed } = nodes.options;
   nodes.trace.writeSupervisorRecord({
@@ -227,8 +224,8 @@ export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
 }
 
 /**
- * Whether the node has this disk. Returns false for a node that does not exist. A command in the log may have made such
- * a node a member.
+ * Whether the node has this disk. Returns false if the node does not exist, which can happen because a membership
+ * change may add any id.
  */
 export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: string): boolean =>
   byProcessKey.get(node)?.disk.id === disk;
@@ -256,8 +253,8 @@ export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill
 }
 
 /**
- * Restarts the node, and kills it first if it runs. With memory storage, or if wiped, it gets a new disk and may not
- * vote again.
+ * Restarts the node, and kills it first if it is running. If the node is wiped or its storage is in memory, it gets a
+ * new disk and is no longer allowed to vote.
  */
 export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, keepsUnsynced: boolean): void {
   endNode(nodes, node, 'kill', keepsUnsynced);
@@ -400,9 +397,9 @@ function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void 
 }
 
 /**
- * Sends a message to a node. If the node was started twice, each of its processes gets a copy, since the sender does
- * not distinguish them. If a command has added a member that does not exist, the message is dropped, since a worker
- * would have no address for this member either.
+ * Sends a message to a node. If the node was started twice, each of its processes gets a copy, since the sender cannot
+ * tell them apart. A membership change can add a node that does not exist. Messages to that node are dropped, as a real
+ * worker would have no address for it.
  */
 function sendToProcesses(
   { simulatedEnvironment, byProcessKey, secondProcesses }: SimulatedNodes,

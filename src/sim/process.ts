@@ -26,10 +26,7 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 
 /** A message on its way from one process to another. */
 export type Datagram = {
-  /**
-   * The process keys of sender and receiver, see `SimulatedNode`. The message key and the header contain node ids
-   * instead.
-   */
+  /** The process keys of the sender and the receiver (see `SimulatedNode`). `key` and `header` use node ids instead. */
   readonly from: NodeId;
   readonly to: NodeId;
   readonly key: MessageKey;
@@ -179,8 +176,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
 }
 
 /**
- * Receives a datagram in the same order as a worker. First it decodes the header. Then it decides whether the datagram
- * is accepted, and whether a fault affects it. Only then it decodes the message.
+ * Receives a datagram with the same steps as a worker: decodes the header, checks whether to refuse the datagram,
+ * applies any fault, and only then decodes the message.
  */
 function receiveDatagram(
   sharedSettings: SharedSettings,

@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** In one of `runsPerQuorumLoss` schedules, the faults may take away the quorum. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Random faults open further decrees only up to this number. A longer schedule has more decrees, since each round
-   * opens one.
+   * Random faults stop opening new decrees at this number. A long schedule can still exceed it, since every round opens
+   * a decree.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -24,7 +24,7 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
 
 /** Network faults, and how long they last. */
 export type NetworkFaultProfile = {
-  /** Maximum number of faults in one phase. The number of each phase is random. */
+  /** Maximum number of faults in one phase. Each phase draws a random number up to this limit. */
   readonly faultsMax: number;
   /** Possible lengths of a phase with random faults. */
   readonly faultPhaseDurationsMs: readonly number[];

@@ -29,7 +29,7 @@ export type SeedRunOptions = {
   readonly onRecord: (record: TraceRecord) => void;
   readonly profile?: SingleDecreeFaultProfile;
   readonly logProfile?: LogFaultProfile;
-  /** If a preset runs as written, it continues until this time, even if its expectation is settled earlier. */
+  /** When a preset runs as written, the run lasts at least until this time, even if its outcome is known earlier. */
   readonly untilMs?: number;
 };
 
@@ -51,7 +51,7 @@ export type SeedResult = {
   readonly strokes?: readonly string[];
 };
 
-/** Selects optional parts of the result, each of which takes much time. */
+/** Selects the optional parts of the result, which are slow to compute. */
 type SeedRunDetails = { readonly isHashed: boolean; readonly findsBlockedReason: boolean };
 
 const allDetails: SeedRunDetails = { isHashed: true, findsBlockedReason: true };
@@ -70,7 +70,7 @@ const logEventsMin = 600;
 const broadcastEventsMin = 3_000;
 const eventsMax = 1_000_000;
 
-/** Runs the preset as written, with its rules and crashes, until its expectation is settled. */
+/** Runs the preset as written, with its fault rules and crashes, until its expectation is met or has failed. */
 export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }: SeedRunOptions): SeedResult {
   const expectation = createExpectation();
   let slots = 0;
@@ -94,7 +94,7 @@ export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }
   return checks.length === 0 ? trial : { ...trial, checks };
 }
 
-/** Returns the end of the slots that the step applied: one above the highest, or 0. */
+/** Returns one more than the highest slot that the step applied, or 0 if it applied none. */
 function countAppliedSlots(record: TraceRecord): number {
   let slots = 0;
   if (record.kind === 'step') {
@@ -276,8 +276,8 @@ const hashPrimes = [0x01000193, 0x85ebca6b] as const;
 const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6, list: 7, object: 8, end: 9 } as const;
 
 /**
- * FNV-1a in two lanes. The hash covers all names and values, in the form in which a recording contains them. To hash
- * the fields directly takes half the time of writing each record as JSON first.
+ * FNV-1a in two lanes. The hash covers all field names and values as a recording would store them. Hashing the fields
+ * directly is twice as fast as converting each record to JSON first.
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();

@@ -72,7 +72,8 @@ export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeate
 }
 
 /**
- * Returns the reason why nothing was decided. This needs another run of the seed, but few seeds end without a decision.
+ * Returns the reason why nothing was decided. It runs the seed again, which is affordable because few seeds end without
+ * a decision.
  */
 const findBlockedReason = (options: Omit<SeedRunOptions, 'onRecord'>): string | null =>
   runWithRandomFaults({ ...options, onRecord: () => {} }, { isHashed: false, findsBlockedReason: true }).stuck;

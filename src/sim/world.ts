@@ -220,9 +220,8 @@ function processNextEvent(
 const heldFault: DeliveryFault = { fate: 'held', delayMs: 0 };
 
 /**
- * Returns the fault that affects a datagram when it arrives. If a rule holds messages, it also applies to messages that
- * were sent before the rule was set. This is the same in a live cluster. `holding` is null while no rule holds
- * messages.
+ * Returns the fault that affects a datagram when it arrives. As in a live cluster, a hold rule also catches messages
+ * that were sent before the rule was set. `holding` is null while there is no hold rule.
  */
 function faultOnArrival(
   holding: FaultSettings | null,

@@ -57,8 +57,8 @@ export class PersistedConfigurations {
 
   /**
    * Whether the cluster can continue without the nodes in `gone`. A quorum of the latest active configuration must
-   * remain. Also, the acceptors that do not know this configuration must be fewer than a quorum. Otherwise they could
-   * begin a new run without the others.
+   * remain. Also, the acceptors that are unaware of this configuration must be fewer than a quorum, since a quorum of
+   * them could bootstrap the cluster again.
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
@@ -67,8 +67,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether this node may lose its disk. The acceptors that do not know the latest active configuration must still be
-   * too few for a quorum.
+   * Whether this node may lose its disk. Afterwards, the acceptors that are unaware of the latest active configuration
+   * must still be fewer than a quorum.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

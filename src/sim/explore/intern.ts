@@ -1,6 +1,6 @@
 /**
- * Content hashes of 64 bits. Each hash has two lanes of 32 bits, which are mixed in different ways. Equal contents have
- * equal hashes in every thread, although each thread identifies the contents by numbers of its own. Only integer
+ * Content hashes of 64 bits. Each hash consists of two 32-bit halves ("lanes"), which are mixed in different ways. Each
+ * thread numbers the contents in its own way, but equal contents have the same hash in every thread. Only integer
  * arithmetic is used.
  */
 

@@ -7,8 +7,8 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 
 /**
- * Returns the new id of an acceptor. It is applied to every set of numbers in a role, since only these sets contain ids
- * of acceptors.
+ * Maps an acceptor's old id to its new id. It is applied to every `Set` of numbers in a role's state, since acceptor
+ * ids occur nowhere else.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -16,8 +16,8 @@ export type NodeRenaming = (node: NodeId) => NodeId;
 const ignoredCounters = new Set(['preemptionCount']);
 
 /**
- * Copies the roles of a node. The copies share the other data, which the node received with the START message. No
- * explored step changes these data.
+ * Copies the roles of a node. The rest of the node came with the START message and never changes during an exploration,
+ * so the copy shares it with the original.
  */
 export function copyNode(node: SingleDecreeNode, rename: NodeRenaming | null): SingleDecreeNode {
   return {
@@ -76,7 +76,7 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
   if (value instanceof Set) return `{${Array.from(value, String).sort().join(',')}}`;
   if (Array.isArray(value)) return `[${value.map((each) => canonicalKeyOf(each, leftOut)).join(',')}]`;
   let fields = '';
-  // This is a plain loop, since `Object.keys` would double the time for a key, and each step needs a key.
+  // `Object.keys` would make this function twice as slow, and it runs for every step.
   for (const name in value) {
     const each: unknown = value[name as keyof typeof value];
     if (typeof each === 'function' || leftOut.has(name)) continue;
@@ -85,7 +85,7 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
   return `<${fields}>`;
 }
 
-/** Returns the sets of the node that contain this acceptor, with one bit for each set. */
+/** Returns one bit for each set in the node's proposer and learner: 1 if the set contains this acceptor. */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;
 }

@@ -154,11 +154,11 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * The violation with the lowest fingerprint in this depth, so that the result does not depend on the number of
-   * threads.
+   * The violating step at this depth. If there are several, the one with the lowest fingerprint is kept, so that the
+   * result does not depend on the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
-  /** The answer to a task `parent`: the parent of the given state. Null if this shard does not know the state. */
+  /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
   readonly parent: Fingerprint | null;
 };
 
@@ -304,7 +304,8 @@ export type StateSpace = {
   readonly numbersPerState: number;
   initialState(): Int32Array;
   /**
-   * Calls `reach` for each successor of the state at index `at` of `states`. The next call overwrites the successor.
+   * Calls `reach` for each successor of the state at index `at` of `states`. All calls share one array, so a successor
+   * is valid only until the next call.
    */
   expand(states: Int32Array, at: number, reach: StateVisitor): void;
   /** Brings equivalent states into the same form, in place. */
@@ -313,8 +314,8 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Creates a sender. The sender remembers which definitions the other thread has. The receiver remembers the numbers
-   * of the sender, and replaces them in each state by its own numbers.
+   * Creates a function that packs states for one other thread. It sends the definition of each part only once. The
+   * matching receiver translates the sender's numbers for these parts into its own.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;
@@ -342,9 +343,10 @@ const initialTableBits = 12;
 export const createVisitedStates = (): VisitedStates => new VisitedTable();
 
 /**
- * A hash table with open addressing and linear probing, which grows when two thirds are full. In an empty slot the
- * second number is 0, which no fingerprint has. The highest bits of this number determine the slot, so the order of the
- * slots stays the same when the table grows. Parents are in a separate array, since most lookups do not need them.
+ * A hash table with open addressing and linear probing, which grows when it is two thirds full. A fingerprint is two
+ * numbers, and its second number is never 0, so 0 marks an empty bucket. The highest bits of the second number select
+ * the bucket, so entries keep their order when the table grows. Parents are in a separate array, since most lookups do
+ * not need them.
  */
 class VisitedTable implements VisitedStates {
   #bits = initialTableBits;

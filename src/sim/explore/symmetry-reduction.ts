@@ -1,8 +1,10 @@
 /**
  * Symmetry reduction: states that differ only in the order of the acceptors count as one state. To compare states, the
- * acceptors of each state are sorted, and then renamed in the other parts of the state. The sort key of an acceptor
- * consists of its column, and of the sets of proposers and learners that contain the acceptor. If two acceptors have
- * equal keys, their order makes no difference.
+ * acceptors of each state are sorted, and the rest of the state is updated with their new ids.
+ *
+ * The sort key of an acceptor has two parts. One is its column: its state, and the messages to and from it. The other
+ * is where it appears in the sets that proposers and learners keep, such as the set of acceptors that have promised. If
+ * two acceptors have equal keys, their order makes no difference.
  *
  * This file also computes the fingerprint of a state.
  */
@@ -19,7 +21,7 @@ export type SymmetryReduction = {
   /** Writes the two numbers of the fingerprint to `lastFingerprint`. The second one is never 0. */
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
-  /** Returns the number of different states that this one stands for. */
+  /** Returns how many distinct states result from reordering the acceptors of this state. */
   equivalentStateCount(state: Int32Array): number;
 };
 
@@ -72,7 +74,10 @@ export function createSymmetryReduction(options: Options): SymmetryReduction {
   };
 }
 
-/** The sort key of an acceptor: its column, and what each proposer and learner knows about it. */
+/**
+ * The sort key of an acceptor covers its column (its state, and the messages to and from it), and what each proposer
+ * and learner knows about it.
+ */
 function createSortKeys({ layout, acceptors, nodes, acceptorSteps }: Options) {
   const { proposerLearnerCount, firstAcceptorIndex: first } = layout;
   const { table } = acceptorSteps;

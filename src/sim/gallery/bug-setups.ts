@@ -1,6 +1,6 @@
 /**
- * For each bug, the cluster and the random faults that soon show it. During the faults, all messages with decisions are
- * lost. Otherwise a proposer would stop when it receives a decision, and nothing more would be tested.
+ * For each bug, a cluster and random faults that expose it quickly. During the faults, every `decision` message is
+ * lost. Otherwise a proposer would receive a decision and stop, and nothing more would be tested.
  */
 import { type FaultRule, noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';

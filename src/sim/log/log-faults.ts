@@ -112,7 +112,7 @@ function largeOperation(random: Random, app: Exclude<LogSettings['app'], 'custom
   }
 }
 
-/** Message types at which crashes are planned, and which may be lost for a while. */
+/** Message types that can trigger a planned crash, or that a fault can drop for a while. */
 export const faultMessageTypes = [
   ...([
     'slot-prepare',
@@ -224,7 +224,7 @@ type LogFaultName =
   | 'split'
   /** Plan a crash at a chosen point. */
   | 'crash'
-  /** A client requests an operation that is not in its workload. */
+  /** A client requests an extra operation, in addition to its workload. */
   | 'operate'
   /** A client requests a membership change. */
   | 'change';
@@ -233,18 +233,15 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
   /** The nodes that the faults hit. 'anyone' means any node, the leader more often. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
-  /**
-   * Each schedule chooses one of these values at random for its log settings. If the preset has a smaller value, the
-   * preset's value stays.
-   */
+  /** Each schedule picks its log settings at random from these lists, but never exceeds the preset's own setting. */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
   /** One in `runsPerLargeValues` schedules has values so large that promises and snapshots need several messages. */
   readonly runsPerLargeValues: number;
   /**
-   * In one of `runsPerHighLoad` schedules, nodes behave as under high load. Such a node handles all messages that have
-   * arrived during a write as one batch, and joins its replies. 0 means never.
+   * One in `runsPerHighLoad` schedules simulates high load: a node handles all messages that arrived during a disk
+   * write as one batch, and combines its replies. 0 means never.
    */
   readonly runsPerHighLoad: number;
   /** One in `runsPerPermanentFault` schedules has permanent faults after the cluster has healed. 0 means never. */

@@ -27,8 +27,8 @@ type PermanentFault = (
 ) => ReadonlySet<NodeId> | null;
 
 /**
- * Begins a random permanent fault, and lets clients send more requests. Call this function only after the cluster has
- * recovered, when every earlier request is answered and all nodes hear one leader.
+ * Begins a random permanent fault, and lets clients send more requests. The cluster must have recovered first: every
+ * earlier request is answered, and all nodes follow the same leader.
  */
 export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNodes, random) =>
   canProposeOperations(logFaultContext, healthyNodes)
@@ -88,8 +88,8 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
 };
 
 /**
- * Stops a replica for a while. After it has returned, its link to another node loses messages in one direction. The
- * other node is usually the leader. Either all messages are lost, or those of one type.
+ * Isolates a replica for a while. Afterwards one of its links, usually to the leader, keeps losing messages in one
+ * direction: either all messages, or those of one type.
  */
 const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -130,8 +130,8 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   const stay = voters.filter((node) => node !== leader).slice(0, isMember ? phase2 - 1 : phase2);
   if (stay.length + (isMember ? 1 : 0) < phase2 || phase2 >= phase1 || stay.length === 0) return null;
   const gone = replicasOf(logSettings).filter((node) => node !== leader && !stay.includes(node));
-  // Cancels a planned crash of the leader. These members could not elect another leader, since they are fewer than
-  // phase 1 needs.
+  // Cancels any planned crash of the leader. The remaining members are fewer than a phase-1 quorum, so they could not
+  // elect another leader.
   world.act({ type: 'plan-crash', node: leader, crash: null });
   const rules = [...logFaultContext.rules, ...gone.flatMap(isolationRules)];
   setRules(logFaultContext, [...rules, ...isolationRules(leader)]);
@@ -179,7 +179,8 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * Isolates a client for a while, and then lets it hear only the leader. Replies that other replicas forward are lost.
+ * Drops all messages from replicas to a client for a while. Afterwards only the leader's messages get through, so
+ * replies that other replicas forward are still lost.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;
@@ -211,10 +212,7 @@ const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => 
   return isSpared ? remaining : healthyNodes;
 };
 
-/**
- * Returns the leader that all voters hear. Returns null if it has just stopped, or if it is not one of the healthy
- * nodes.
- */
+/** Returns the leader that all voters follow. Returns null if that leader has just stopped or is not healthy. */
 function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): NodeId | null {
   const remain = (node: NodeId): boolean => healthyNodes.has(node);
   const voter = progress.configurations.at(-1)?.members.find(({ node }) => remain(node))?.node;
@@ -241,8 +239,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
 }
 
-// Functions for the final phase of a schedule, in which as many members as the quorums can spare stop for good. New
-// requests must still be answered, including the request to remove the stopped members.
+// Functions for the final phase of a schedule. Members stop for good, as many as the quorums can spare. New requests
+// must still be answered, including the request to remove the stopped members.
 
 /**
  * Chooses at random the nodes that remain. Returns null if no node can be spared, or if a membership change may wait

@@ -1,6 +1,6 @@
 /**
- * The votes in a simulated log: the replicas that may vote, and the losses that the log can still tolerate. Schedules
- * never take away a quorum for good.
+ * Tells which replicas of a simulated log may vote, and how many more the log can afford to lose. Schedules never take
+ * away a quorum for good.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -60,8 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // The nodes of each quorum must know the members. Otherwise the log stops, since the first replica cannot bootstrap
-  // it a second time.
+  // A quorum counts only replicas that know the members. Without that quorum the log would stall, since the first
+  // replica cannot bootstrap it again.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
@@ -72,7 +72,7 @@ export type MemberChange = {
   readonly quorums?: QuorumSizes | null;
 };
 
-/** Whether the nodes that are up after the change can form both quorums. */
+/** Whether enough members can vote after the change to form both quorums. */
 export function canChangeMembers(
   world: World,
   { configurations }: LogProgress,
@@ -82,7 +82,8 @@ export function canChangeMembers(
   if (newest === undefined) return false;
   const size = newest.members.length - remove.length + add.length;
   if (size === 0) return false;
-  // A change that keeps the number of members keeps the quorum sizes. All other changes lead to majorities.
+  // Unless the request gives quorum sizes, they stay the same if the number of members does, and become majorities
+  // otherwise.
   const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
   const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
   return stand >= Math.max(phase1, phase2);

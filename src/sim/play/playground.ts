@@ -47,8 +47,8 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second judge for the same records. If a forged message caused a step, `judge` waits for the step that sent this
-   * message. No such step exists, so this judge gets the records without such causes.
+   * A second checker for the same records. When a step receives a forged message, `judge` waits forever for the step
+   * that sent it. This checker does not wait, since it gets those steps with their `cause` cleared.
    */
   lenientJudge: Judge;
   /** Explanations of the current command. They also name the faults that have affected its messages. */
@@ -289,8 +289,8 @@ function explainMessageCommand(
 }
 
 /**
- * Removes a forged message as the cause of a step. No step has sent this message, so the checker would wait for it
- * forever.
+ * Clears the `cause` of a step that received a forged message. Otherwise the checker would wait forever for the step
+ * that sent the message.
  */
 const withoutInjectedCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null && isInjectedMessage(record.cause)
@@ -298,16 +298,15 @@ const withoutInjectedCause = (record: TraceRecord): TraceRecord =>
     : record;
 
 /**
- * Whether an acceptor must always respect this property by itself. No forged message can make a correct acceptor
- * violate it.
+ * Whether a single acceptor is responsible for this property. No forged message can make a correct acceptor violate it.
  */
 const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict of the playground. If `judge` still waits for the senders of forged messages, the verdict of
- * `lenient` is used, too. This second verdict counts only for properties of a single acceptor, since forged messages
- * can cause all other violations.
+ * Returns the verdict of the playground. While `judge` waits for the steps that sent forged messages, `lenient` is
+ * consulted too. A violation found by `lenient` is certain only if a single acceptor broke its own rules. Forged
+ * messages could have caused any other violation, so its verdict is 'unknown'.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());

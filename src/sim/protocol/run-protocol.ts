@@ -30,7 +30,7 @@ export const noFaults: ProtocolFaults = { rules: [], events: [] };
 
 /** Random faults end at this time. */
 const faultsEndMs = 2_000;
-/** Time without faults after which a run without a decision ends. */
+/** If there is no decision, the run ends this long after the last fault. */
 const quietMs = 10_000;
 /** Maximum number of events in a run, since some protocols never stop sending. */
 const eventsMax = 100_000;

@@ -1,6 +1,6 @@
 /**
- * The words that scenarios use for messages, records and effects of an atomic broadcast, as far as they differ from
- * those of a log.
+ * How scenarios describe the messages, records and effects of an atomic broadcast, where the wording differs from that
+ * of a replicated log.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { groupOf, idInGroup } from '../../paxos/groups.js';
@@ -20,11 +20,11 @@ export const scenarioSeed = 0;
 /** Returns the id of the n-th disk of a node, from 1. "a2#2" is acceptor 2 with its second disk. */
 export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSeed, node + 1, nth - 1);
 
-/** The highest number by which a disk is named. Any other disk is named by the beginning of its id. */
+/** A node's first nine disks are named by number, as in "a2#3". Any other disk is named by a prefix of its id. */
 const namedDisksMax = 9;
 const namedProcessesMax = 3;
 
-/** Describes a message in the words of an atomic broadcast. Returns null if the words are those of a replicated log. */
+/** Describes a message of an atomic broadcast. Returns null if the wording for a replicated log applies. */
 export function describeBroadcastMessage(message: Message, ballotText: BallotFormatter): string | null {
   if (message.type === 'slot-promise' && message.to !== undefined) {
     return `${messageWords(message, ballotText)}, for ${describeProcess(message.ballot.node, message.to)}`;
@@ -64,9 +64,7 @@ function describeProcess(node: NodeId, disk: string): string {
   return `${name}#${disk.slice(0, 4)}`;
 }
 
-/**
- * Describes a disk record in the words of an atomic broadcast. Returns null if the words are those of a replicated log.
- */
+/** Describes a disk record of an atomic broadcast. Returns null if the wording for a replicated log applies. */
 export function describeBroadcastRecord(record: PersistRecord, ballotText: BallotFormatter): string | null {
   if (record.type === 'log-members') {
     const [first, second] = record.configurations;
@@ -81,7 +79,7 @@ export function describeBroadcastRecord(record: PersistRecord, ballotText: Ballo
   return `promised ${ballotText(record.ballot)} to ${describeProcess(record.ballot.node, record.to)}`;
 }
 
-/** Describes an effect in the words of an atomic broadcast. Returns null if the words are those of a replicated log. */
+/** Describes an effect of an atomic broadcast. Returns null if the wording for a replicated log applies. */
 export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   switch (effect.type) {
     case 'persist': {

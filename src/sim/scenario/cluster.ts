@@ -25,7 +25,7 @@ const clusterUsage =
   'acceptors, storage=memory or disk, ' +
   'crash=, quirk= or late=, or replicas= for a log, or broadcast for one';
 const namedNodesMax = 20;
-/** Allowed names of nodes. They cannot be mistaken for another word of a command. */
+/** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
 
 type ParseError = { readonly ok: false; readonly reason: string };
@@ -315,8 +315,8 @@ type BroadcastClusterOptions = typeof defaultBroadcastOptions;
 
 /**
  * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1. A slot has
- * one value. A quorum is a majority of all acceptors that may exist. Their number is `acceptors-max`, or the number of
- * existing acceptors. Returns null for an unknown word.
+ * one value. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors. Returns null for an
+ * unknown word.
  */
 function parseBroadcastLayout(words: readonly string[]): ClusterLayout | null {
   const draft: BroadcastClusterOptions = { ...defaultBroadcastOptions };

@@ -385,7 +385,7 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // The answer does not mention that the node asks for the START message, since this scenario skips the election.
+    // The restarted node asks for the START message. The answer omits this, since the scenario skips the election.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );
@@ -439,7 +439,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // A disk may have several records of the same type in a log. They differ in their first slot.
+    // In a replicated log, a disk can hold several records of one type. Their first slot tells them apart.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

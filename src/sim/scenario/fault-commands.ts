@@ -110,7 +110,7 @@ export function nodeFaultCommand(
     : requestRejected(`${words[0]} is not running`);
 }
 
-/** Parses "p0 a2 | p1 a3 a4". Without a bar each word is a group, as in "p0,a2 p1,a3,a4" of version 0.1.0. */
+/** Parses "p0 a2 | p1 a3 a4". Without a "|", each word is a group, as version 0.1.0 wrote it: "p0,a2 p1,a3,a4". */
 function partitionCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
   const text = words.includes('|') || words.join('').includes('|') ? words.join(' ') : words.join(' | ');
   const fault = parseScenarioFault(cluster, `partition ${text}`);

@@ -74,8 +74,8 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
   });
 
 /**
- * Maximum number of election timeouts that a command fires. The first timeout may only record that the leader was
- * active.
+ * A scenario command fires a node's election timer at most this many times. Once may not be enough: if the node has
+ * heard from the leader since the timer was set, it just restarts the timer.
  */
 const electionTimeoutsMax = 3;
 
@@ -112,7 +112,7 @@ function campaign(election: ScenarioElection): string | null {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
       return `${cluster.label(voter)} hears a leader`;
-    // Drops the pre-votes of the voter itself. Otherwise the voter could become a candidate, too.
+    // Drops the pre-vote requests that the voter has just sent. Otherwise it could become a candidate, too.
     dropMessages(cluster, (datagram) => !before.has(datagram));
   }
   // Whether the message is a pre-vote of the candidate.
@@ -180,8 +180,9 @@ const acceptorProbesMax = 16;
 const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'acceptor-status', 'catch-up', 'decisions'];
 
 /**
- * Lets the candidate create a configuration of the voters and activate it. If there is a configuration already, the
- * candidate learns of it. The voters' last replies are lost. Returns the reason why this failed, or null.
+ * Makes the candidate create and activate a configuration whose members are the voters. If a configuration exists
+ * already, the candidate learns it instead. The voters' last replies are dropped. Returns the reason for a failure, or
+ * null.
  */
 function bootstrapBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -281,7 +282,7 @@ const hasEffect = (
     .slice(traceStartIndex)
     .some((record) => isStepOf(cluster, record, node) && record.effects.some((effect) => effect.type === type));
 
-/** Whether the node has no leader. This follows from the latest step that reports a change of the leader. */
+/** Whether the node has no leader, according to its latest step that reported a leader change. */
 function hasNoLeader(cluster: ScenarioCluster, node: NodeId): boolean {
   const last = cluster.trace.findLast(
     (record): record is StepRecord =>

@@ -31,12 +31,12 @@ import {
   describeDatagram,
 } from './scenario-world.js';
 
-/** Maximum number of deliveries of one command. A command that exceeds it would probably never end. */
+/** `deliver everything` gives up after this many messages, since the nodes would probably keep sending forever. */
 const deliveriesMax = 10_000;
 
 /**
- * Applies an action to one message, or to all selected messages in the order of sending. Messages that are sent by
- * these actions are not included.
+ * Applies an action to one message, or to all selected messages in the order of sending. The selection is made first,
+ * so it excludes messages that the action causes.
  */
 export function forEachSelectedMessage(
   scenario: ScenarioState,
@@ -97,8 +97,8 @@ type MessageParser = {
   parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
   readonly syntaxes: readonly string[];
   /**
-   * Parses the sender. In "a1#9", the number selects another disk of a1 than the current one. So a scenario can forge a
-   * message from an earlier run.
+   * Parses a sender with an explicit disk: "a1#9" is a1 with its ninth disk. With a disk that a1 does not have now, a
+   * scenario can forge a message from an earlier run.
    */
   parseSender(
     sender: string,

@@ -138,8 +138,8 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
 // Messages of an atomic broadcast.
 
 /**
- * The same forms as for a log, but without messages between replicas. A prepare also contains a configuration, and
- * there is a status message.
+ * The message forms of a broadcast. They are those of a log, except that `accepted` and `join` are missing, a prepare
+ * also names a configuration, and there is a status message.
  */
 export const broadcastMessageSyntaxes: readonly string[] = [
   'prepare BALLOT from slot N under configuration N of a1 a2#2 a3',
@@ -190,7 +190,10 @@ function acceptorStatusOf(configuration: MemberConfiguration | null): Message | 
   };
 }
 
-/** Parses "a2#3": a node with its third disk. A disk that the node never had belongs to another run. */
+/**
+ * Parses "a2#3": node a2 with its third disk. Naming a disk that the node never had simulates a message from another
+ * run.
+ */
 export function parseNodeWithDisk(
   text: string,
   nodes: NodesByName,

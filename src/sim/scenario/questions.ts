@@ -1,6 +1,7 @@
 /**
- * Questions that students ask, parsed from questions.txt. Each has an answer and a run that shows the rule behind it. A
- * second run delivers the same messages without that rule, and ends at the worst violation.
+ * Questions that students ask, parsed from questions.txt. Each has an answer, and a run that demonstrates the Paxos
+ * rule that the answer relies on. A second run delivers the same messages without that rule, and ends at the worst
+ * violation.
  */
 import { createJudge } from '../../checker/judge.js';
 import type { PropertyName } from '../../checker/verdict.js';
@@ -29,14 +30,18 @@ export type Question = {
 export type QuestionRule = {
   /** The broken version of Paxos that lacks the rule. */
   readonly bug: BugName;
-  /** The shipped scenario whose messages are played. Null means the gallery's scenario of the broken version. */
+  /** The shipped scenario to play. Null means the scenario that the gallery has for this broken version. */
   readonly scenario: string | null;
 };
 
 /**
- * Parses questions.txt. A paragraph contains a question and its answer. The first line is the question. The last line
- * names the broken versions, as in "without BUG in SCENARIO, BUG". Before it there may be lines "also WORDS". A line
- * with # names the topic of the next questions.
+ * Parses questions.txt, which has one paragraph per question. Its lines are, in order:
+ * - the question
+ * - the answer
+ * - optional lines "also WORDS", with more search terms
+ * - the broken versions, as in "without BUG in SCENARIO, BUG"
+ *
+ * A line that begins with # names the topic of the questions after it.
  */
 export function parseQuestions(text: string): readonly Question[] {
   let topic = '';
@@ -78,17 +83,16 @@ export type QuestionRun = {
   readonly script: ScenarioScript;
   readonly trace: readonly TraceRecord[];
   readonly setUpStepCount: number;
-  /**
-   * Number of steps that are played before the first screen. They only lead to the moment that the question is about.
-   */
+  /** Number of steps that are played before the first screen. They just set up the situation in the question. */
   readonly openingStepCount: number;
 };
 
 /**
- * Plays the messages of a scenario in two runs: one follows the rule, and one lacks it. Impossible commands are left
- * out. The run with the rule continues until the cluster has decided. The run without the rule ends with the command
- * that causes the worst violation. Comments stay only in the run for which they were written. `galleryText` is the
- * gallery's scenario of the broken version, which begins with the rule.
+ * Plays a scenario twice: with correct Paxos, and with the broken version that lacks the rule. Impossible commands are
+ * skipped. The correct run continues until the cluster has decided. The broken run ends with the command that causes
+ * the worst violation. The scenario's comments appear only in the run that they were written for.
+ *
+ * `galleryText` is the gallery's scenario for the broken version. Its opening comment states the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -146,8 +150,9 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // A comment of the gallery describes all commands up to the next comment, so it comes after them. A comment of a
-  // scenario describes the next command. But the one at the top describes the whole run, and the answer has said that.
+  // A gallery comment describes all commands up to the next comment, so it is shown after them. A scenario comment
+  // describes the next command, and is shown with it. A scenario's first comment is dropped: it describes the whole
+  // run, as the answer to the question already does.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -170,8 +175,8 @@ function questionRunOf(
 }
 
 /**
- * In the run with the rule, this command follows the commands of a scenario that was written for the broken version.
- * These commands end at the violation, before the cluster has decided.
+ * A scenario written for a broken version ends at the violation, before the cluster has decided. When correct Paxos
+ * plays that scenario, this command is appended so that the cluster decides.
  */
 const soundEnding = 'deliver everything';
 /** In a log or a broadcast, clients may have to repeat their requests, so the run also continues for a while. */
@@ -181,8 +186,8 @@ const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|tim
 const stepsBeforeRuleMax = 3;
 
 /**
- * Returns the number of the first event that differs. The first record is left out, since it names the rules that the
- * run lacks.
+ * Returns the index of the first event at which two traces differ. The `run` record is ignored: it lists the bugs, so
+ * it always differs.
  */
 function firstDifference(right: readonly TraceRecord[], wrong: readonly TraceRecord[]): number {
   const place = right.findIndex(
@@ -211,7 +216,7 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
     judged = eventCount;
     return judge.verdict().violations.some(({ property }) => property === worst?.property);
   });
-  // The numbers of rules at the end, as in "(R1, A5)", and guesses after a semicolon say nothing to a student.
+  // Strips what would not help a student: trailing rule numbers such as "(R1, A5)", and any guess after a semicolon.
   const text = worst?.text.replace(/(?: \([A-Z]\d[^)]*\)|;.*)$/, '') ?? breaks;
   return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule it goes wrong: ${text}.` };
 }

@@ -8,7 +8,7 @@ import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
-/** Texts of released versions that contain no facts to compare, each with the text that replaced it. */
+/** Pairs of old and current wording, for texts that cannot be compared by their facts (see `factsOf`). */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   ['has a disk that lies', 'has a lying disk'],
   ['not the disk of that seat', 'its sender has another disk than before'],

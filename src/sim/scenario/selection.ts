@@ -116,8 +116,8 @@ export const matchesSelection = (words: string, text: string, nodes: ReadonlyMap
   isWordPrefix(words, text) || isWordPrefix(withNodeNumbers(words, nodes), withNodeNumbers(text, nodes));
 
 /**
- * Whether the text begins with these words. Only whole words count: "accept" does not match "accepted 1.p0", but "slot
- * 0" matches "slot 0: put a 1". A command has single spaces between words, while a value may have more.
+ * Whether the text begins with these whole words: "accept" does not match "accepted 1.p0", but "slot 0" matches
+ * "slot 0: put a 1". Repeated spaces in the text count as one, since scenario commands have only single spaces.
  */
 export const isWordPrefix = (words: string, text: string): boolean =>
   words === '' || /^(?:$|[\s:,])/.test(textAfterPrefix(words, text.trim().replace(/\s+/g, ' ')));
@@ -148,6 +148,6 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 
-/** Replaces "table 0 of a1 a2", the words of earlier versions for the configuration of a broadcast. */
+/** Updates the wording for a broadcast's configuration. Earlier versions wrote "table 0 of a1 a2". */
 export const withCurrentConfigurationWords = (words: string): string =>
   words.replace(/\btable(?= \d|$)/g, 'configuration').replace(/\bno table\b/, 'no configuration');

@@ -88,14 +88,14 @@ export const describeSend = (
   ballotText: BallotFormatter,
 ): string => `${label(from)} -> ${to.map(label).join(', ')} ${formatMessage(message, ballotText)}`;
 
-/** Returns the text that names the message in a command. In a command, the first words of this text are enough. */
+/** Returns the text by which a scenario command selects the message. The command may give just the first words. */
 export function formatMessage(message: Message, ballotText: BallotFormatter = formatBallot): string {
   const ofBroadcast = describeBroadcastMessage(message, ballotText);
   if (ofBroadcast !== null) return ofBroadcast;
   return `${messageWords(message, ballotText)}${decreeSuffix('decree' in message ? message.decree : null)}`;
 }
 
-/** Returns the text that names the timer in a command. In a command, the first words of this text are enough. */
+/** Returns the text by which a scenario command selects the timer. The command may give just the first words. */
 export function formatTimer(timer: Timer, ballotText: BallotFormatter = formatBallot): string {
   if (isBroadcastTimer(timer)) return broadcastTimerWords(timer, ballotText);
   if (isLogTimer(timer)) return logTimerWords(timer, ballotText);
@@ -262,7 +262,7 @@ export function describeEffect(
   }
 }
 
-/** Example: "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". A no-op is never called a node's own value. */
+/** Example: "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". The text never says "its own value" for a no-op. */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   const value = slotValueWords(effect.decree, effect.proposal, ballotText);

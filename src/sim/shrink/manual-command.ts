@@ -11,7 +11,7 @@ export type ManualCommand = {
   readonly action: ManualAction;
   /** The ballot that a proposer began because of this command in the latest replay. */
   readonly openedBallot: Ballot | null;
-  /** The number of the message or timer among those with the same text, from 1. */
+  /** Which of several messages or timers with the same text is meant, counting from 1. */
   readonly nth: number;
 };
 
@@ -84,7 +84,10 @@ export function nodesOf(action: ManualAction): readonly NodeId[] {
   }
 }
 
-/** Returns the ballot of the proposer that sent the message or gets this answer. A promised ballot does not count. */
+/**
+ * Returns the ballot of the proposer that sent this request or receives this reply. For a rejection, this is the
+ * rejected ballot, not the promised one.
+ */
 export function proposerBallotOf(message: Message): Ballot | null {
   if ('ballot' in message) return message.ballot;
   return 'proposal' in message ? message.proposal.ballot : null;

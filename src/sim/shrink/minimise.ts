@@ -17,8 +17,8 @@ export type MinimisedScript = {
 };
 
 /**
- * The budget as a number of replayed commands, since a time limit would give different results on different machines.
- * Logs and broadcasts have a lower budget, since their commands take longer.
+ * The search budget, counted in replayed commands. A time limit would give different results on different machines.
+ * Logs and broadcasts get less, since their commands take longer to replay.
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
 /** Only scripts with at most this number of commands are also replayed loosely (see `#playLoosely`). */
@@ -95,7 +95,7 @@ class ScriptSearch {
       next = search.next(this.#tryCommands(next.value) ? this.bestScript.script.commands : null);
   }
 
-  /** Names in each request the replica that must receive it. So the client does not have to find the leader. */
+  /** Addresses each client request to a specific replica, so that the client does not have to find the leader. */
   setRequestReceivers(): void {
     for (let place = 0; place < this.bestScript.script.commands.length; place++) {
       const { commands } = this.bestScript.script;

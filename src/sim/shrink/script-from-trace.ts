@@ -50,9 +50,7 @@ export function commandsFromTrace(
 
 class TraceReader {
   readonly #commands: ManualCommand[] = [];
-  /**
-   * Commands that are inserted into `#commands` at the end. The key is the index of the command that must follow them.
-   */
+  /** Commands to insert into `#commands` once the conversion is done, keyed by the index to insert before. */
   readonly #insertions = new Map<number, ManualCommand[]>();
   /** The records that each node has written since its disk was formatted. */
   readonly #written = new Map<NodeId, WrittenRecord[]>();
@@ -134,8 +132,8 @@ class TraceReader {
   }
 
   /**
-   * Whether the script needs a timer. A workload becomes separate requests, so its timers are not needed. In a log,
-   * timers without an effect are not needed, either.
+   * Whether the script needs a command for this timer. Workload timers need none, since the script sends each request
+   * itself. In a log or a broadcast, timers that had no effect need none either.
    */
   #isTimerNeeded(timer: Timer, effects: readonly Effect[]): boolean {
     if (isLogTimer(timer) || isBroadcastTimer(timer)) return timer.type !== 'lane-due' && effects.length > 0;
@@ -174,12 +172,12 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // Some records are on the disk, but the node crashed before it reported them. Commands that write these records are
-    // added before the crash. The messages of these steps stay in flight.
+    // Some records reached the disk, but the node crashed before it reported them. So commands that write these records
+    // are inserted before the crash. The messages that these steps receive or send stay in flight.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
-    // Some records were reported but lost in the crash. To repeat this, the syncs of the disk are held from the first
-    // lost record on.
+    // The node reported some records as written, but the crash lost them. To reproduce the loss, the script holds back
+    // the disk's syncs, starting at the first lost record.
     const lost = written
       .slice(recovered.length)
       .find(({ record }) => this.#isSelected(isSingleDecreeRecord(record) ? record.decree : null));
@@ -211,7 +209,7 @@ class TraceReader {
   }
 }
 
-/** Adds a sync for each later write of a held disk, since a disk stays held after a crash. */
+/** A held disk stays held after a crash. So this adds a `sync` after each later delivery or timer at that node. */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
   return commands.flatMap((command) => {
@@ -242,8 +240,8 @@ function countDeliveries(trace: readonly TraceRecord[]): Map<string, number> {
   return copies;
 }
 
-// Functions that reconstruct the steps that were durable when their process crashed, but were never reported. They use
-// the records on the disk.
+// A process can crash after a step's writes are durable, but before the step is reported in the trace. These functions
+// reconstruct those steps from the records on the disk.
 
 /** The request of a client to a proposer. */
 type ClientRequest = {
@@ -253,9 +251,9 @@ type ClientRequest = {
 };
 
 /**
- * Returns all commands that may have caused the node to write `record`. The replay skips those that are impossible. The
- * others do no harm, since the node crashes directly afterwards, and a copy of each message stays in flight. `requests`
- * contains the requests to all proposers.
+ * Returns all commands that might have made the node write `record`. Wrong guesses do no harm: the replay skips
+ * impossible commands, the node crashes right afterwards, and a copy of each delivered message stays in flight.
+ * `requests` contains the client requests to all proposers.
  */
 function commandsCausingWrite(
   node: NodeId,

@@ -1,6 +1,6 @@
 /**
- * Replays a script in the manual world. Commands whose message, timer or node does not exist are skipped. The result
- * contains the commands that were carried out, with the ballots of this run, so that they can be replayed exactly.
+ * Replays a script in the manual world. A command is skipped if its message, timer or node does not exist. The result
+ * lists the commands that ran, rewritten with the ballots that actually occurred, so that it can be replayed exactly.
  */
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
 import { type Ballot, formatBallot, isSameBallot, type NodeId } from '../../paxos/ballot.js';
@@ -47,8 +47,8 @@ export type PlayedScript = {
 
 export type ScriptRunner = {
   /**
-   * Plays the script. Returns null if the property is not violated. With `isLoose`, a message or timer of another
-   * ballot or sender may replace a missing one.
+   * Plays the script. Returns null if the property is not violated. With `isLoose`, a command whose message or timer
+   * does not exist may use a similar one, with another ballot or sender.
    */
   play(script: ShrinkScript, isLoose?: boolean): PlayedScript | null;
   /** Number of all commands that were replayed so far. */
@@ -70,8 +70,8 @@ export function createScriptRunner(
     play(script, isLoose = false) {
       const whole = playAll(script, isLoose);
       if (whole === null) return null;
-      // Keeps only the commands up to the later one of the two records that prove the violation. The later commands are
-      // usually not needed.
+      // Two trace records prove the violation. The commands after both records are usually not needed, so the script is
+      // played again without them.
       const places = whole.violation.evidence.map(
         (each) => whole.causalIndex.commandIndexOfStep.get(stepKey(each)) ?? Infinity,
       );
@@ -243,8 +243,8 @@ function expireMatchingTimer(
 // Finds the message or timer that a command of an earlier run names.
 
 /**
- * Returns the message in flight that a command means. An equal message is preferred. Otherwise the first message with
- * the same type and ballot is taken, since other values may have been chosen in this run.
+ * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
+ * the same type and ballot will do, since this replay may have chosen other values than the original run.
  */
 function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: DeliveryAction): Datagram | null {
   const ballot = proposerBallotOf(message);
@@ -277,7 +277,7 @@ const isSameKind = (one: MessageFields, other: MessageFields): boolean =>
 
 type MessageFields = { readonly [field: string]: unknown };
 
-/** Returns the latest timer with the same text, since earlier ones are obsolete. */
+/** Returns the most recently set timer that matches `wanted`. Earlier matches are obsolete. */
 function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boolean): PendingTimer | null {
   const wish = formatTimer(wanted);
   const exact = own.findLast(({ timer }) => formatTimer(timer) === wish);
@@ -293,8 +293,7 @@ type CausalIndex = {
   /** Index of the command that caused a step, by node, incarnation and step number. */
   readonly commandIndexOfStep: ReadonlyMap<string, number>;
   /**
-   * For each command, the step that sent the message which the command delivered or copied. Null for all other
-   * commands.
+   * For each command that delivers or duplicates a message, the step that sent the message. Null for other commands.
    */
   readonly sendingStepOfCommand: readonly (string | null)[];
 };
@@ -304,8 +303,8 @@ type StepId = { readonly node: NodeId | null; readonly incarnation: number; read
 const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
 
 /**
- * Returns the commands that led to the two records that prove the violation. A command led to a record if it changed
- * the same node earlier, or if it led to a message that this node received.
+ * Returns the commands in the causal past of the two records that prove the violation. These are the commands that
+ * changed the record's node earlier and, recursively, those that led to a message which that node received.
  */
 export function causalPast(
   commands: readonly ManualCommand[],

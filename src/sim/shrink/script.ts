@@ -42,8 +42,8 @@ export type ShrinkScript = {
   /** Bugs of all nodes. */
   readonly quirks: readonly BugName[];
   /**
-   * Whether the script begins with an election. Otherwise every node has already received the START message, or the
-   * replicas know the first members.
+   * Whether the script begins with the election. If false, it begins later: every node has received the START message
+   * or, in a log, every replica knows the initial members.
    */
   readonly hasElection: boolean;
   readonly commands: readonly ManualCommand[];

@@ -121,7 +121,10 @@ function reproduceViolation(
   });
 }
 
-/** Reproduces a violation with as few decrees as possible: first only with the decree of the records that prove it. */
+/**
+ * Reproduces a violation with as few decrees as possible. It first tries each decree in the violation's evidence alone,
+ * then all decrees, then all decrees and the election.
+ */
 function reproduceSingleDecreeViolation(
   trace: readonly TraceRecord[],
   configuration: ClusterLayout,
@@ -167,8 +170,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // A scenario can contain only values that a user can type. In a broadcast, other values are replaced, since the
-    // values have no meaning there.
+    // Some values cannot be written in a scenario. A broadcast does not interpret its values, so short names can
+    // replace them. The operations of a log cannot be replaced, so that script is not played.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script
@@ -203,9 +206,12 @@ const isEvidenceRecord = (
   { node, incarnation, sequence }: Violation['evidence'][number],
 ): boolean => record.node === node && record.incarnation === incarnation && record.sequence === sequence;
 
-/** The allowed values of a single decree. They contain no spaces, since these separate the words of a scenario. */
+/** Matches the single-decree values that a scenario can express: one word, without spaces. */
 const oneWordPattern = /^\S+$/;
-/** The allowed operations of a log: words with single spaces, none of which begins like an option. */
+/**
+ * Matches the log operations that a scenario can express: words separated by single spaces, where no word after the
+ * first begins with "to=" or "filled=".
+ */
 const operationTextPattern = /^\S+(?: (?!(?:to|filled)=)\S+)*$/;
 
 const allValuesMatch = (commands: readonly ManualCommand[], value: RegExp): boolean =>

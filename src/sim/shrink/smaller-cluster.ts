@@ -6,7 +6,7 @@ import { type LogClusterSpec, nodeIdsByRole, type RoleCounts, type ShrinkScript 
 import { nodeOfMemberId } from '../../paxos/members.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 
-/** Minimum number of nodes that vote. With one or two, a majority contains all of them, which teaches nothing. */
+/** Minimum number of voters. With one or two voters, a majority is all of them, so the scenario would teach nothing. */
 const votersMin = 3;
 
 /**
@@ -55,8 +55,8 @@ export function withRemainingNodes(
 }
 
 /**
- * Renames the nodes of a command, also in its ballots. A ballot of a log contains the member id of a replica. The
- * ballots of a removed proposer get an unused id.
+ * Renames the nodes in a command, including the nodes in its ballots. In a log, a ballot contains the replica's member
+ * id instead of its node id. Ballots of a removed proposer get an unused id.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -120,7 +120,7 @@ function mergeNodes(script: ShrinkScript, stays: NodeId, leaving: readonly NodeI
   });
 }
 
-/** Lets one node carry out the commands of all. */
+/** Reassigns the commands of the nodes in `leaving` to the node `stays`. */
 const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readonly NodeId[]): ShrinkScript => ({
   ...script,
   commands: script.commands.map((command) =>
@@ -128,7 +128,9 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
   ),
 });
 
-/** Removes a learner and sends its votes to the proposers, which also count the votes for their ballots. */
+/**
+ * Removes a learner. Each vote that it received goes to the ballot's proposer instead, since proposers count votes too.
+ */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];
   return learners.map((learner) => {
@@ -216,8 +218,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the choices of voters to remove. These are all pairs, since removing two voters reduces the majority by one.
- * If only one voter may be removed, these are all single ones.
+ * Returns the groups of voters to try removing. Each group is a pair, since removing two voters lowers the majority by
+ * one. If removing a pair would leave fewer than `votersMin`, each group is a single voter.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

@@ -113,8 +113,8 @@ function drawFewestNodes(
   random: Random,
 ): ReadonlySet<NodeId> | null {
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // Whether the node can still take part. With storage in memory, a node that is down has lost everything, so it must
-  // be running.
+  // Whether the node can still take part. With in-memory storage it must be running, since a node that went down has
+  // lost its state.
   const stands = (node: NodeId): boolean =>
     hasVotingDisk(world.nodes, node) && (preset.storage === 'disk' || !isDown(world.nodes, node));
   const survivors = new Set(nodes);
@@ -135,9 +135,9 @@ function drawFewestNodes(
 }
 
 /**
- * Lets acceptors choose a value while no node receives their votes. Before that, there may be a long time without a
- * value, in which learners ask for the decision. Afterwards, nodes that must not survive are killed, and the others may
- * restart.
+ * Makes the acceptors choose a value while all their votes are lost, so that no node learns it. Sometimes a long idle
+ * period comes first, in which learners ask for the decision. Afterwards, the nodes outside `survivors` are killed, and
+ * the others may restart.
  */
 function chooseUnlearnedValue(
   decreeFaultContext: SingleDecreeFaultContext,
@@ -209,10 +209,7 @@ const reportOf = (decree: Decree, isDecided: boolean, mustFinish: boolean) => ({
   unfinishedWork: isDecided ? null : `decree ${decree} was not decided`,
 });
 
-/**
- * Whether a decision must come: a value is already chosen, or one of the remaining clients has a value. Otherwise no
- * value is proposed.
- */
+/** Whether a decision is expected: a value is already chosen, or a surviving client has a value to propose. */
 function isDecisionExpected(
   { configuration, clients }: Preset,
   left: ReadonlySet<NodeId>,
@@ -293,8 +290,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // Learners learn a decision when they report `decide`. A node that is a proposer and a client, but no learner,
-        // also learns it when the proposer has counted a quorum (`chosen`).
+        // A learner knows a decision once it emits `decide`. A node that is a proposer and a client, but not a learner,
+        // also knows it once its proposer has counted a quorum (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

@@ -1,6 +1,10 @@
 /**
- * Random walk over an atomic broadcast. Its steps are, for example, the campaign of a proposer, the values of a client,
- * or a restart. Messages go to groups. The connectivity changes often, and separately for each direction of a link.
+ * Random walk over an atomic broadcast. In one step, for example, a proposer campaigns, a client submits values, or a
+ * node restarts. Messages go to multicast groups. The connectivity changes often, separately for each direction of a
+ * link.
+ *
+ * A "run" is the life of a cluster since its bootstrap. A new run begins when so many acceptors have lost their disks
+ * that the cluster bootstraps again.
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -38,8 +42,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Creates configurations that only few acceptors persist, while others start late or lose their disks. The remaining
- * acceptors must still know which configuration is active.
+ * Creates configurations that only a few acceptors persist, while other acceptors start late or lose their disks. This
+ * tests that the remaining acceptors still know which configuration is active.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -262,7 +266,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // Prefers acceptors that have not promised the leader's ballot. The leader still has to send them a prepare.
+  // The acceptors that stay in the old run are those without the leader's ballot, since the leader still has to send
+  // them a prepare.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -344,8 +349,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Acceptors are added, but some other acceptors do not learn of this change. The leader that made the change restarts,
- * and first hears the acceptors that do not know of it.
+ * The leader adds acceptors, but an existing acceptor misses the change. The leader then restarts, and that acceptor is
+ * the first to answer it.
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
@@ -413,8 +418,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * All acceptors restart after a change of leaders. Before that, all heartbeats were lost, so acceptors know the latest
- * decisions only from proposals. The new leader assumes that they know these decisions.
+ * The leader changes, and then all acceptors restart. All heartbeats were lost, so the acceptors have learned of recent
+ * decisions only through accept messages. The new leader assumes that the acceptors know these decisions.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -423,7 +428,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Acceptors learn only that the first of several slots is decided.
+  // Only the votes for the first slot arrive, so the acceptors do not learn that the later slots are decided.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,

@@ -145,9 +145,12 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * The leader's ballot has the promise of only one other member, and this member is being removed. Meanwhile the leader
- * receives a read. Before enough replicas have confirmed the read, the removed member is added again with its old disk.
- * For the new configuration, the leader needs promises of further members.
+ * A read races with a membership change:
+ * - Only one other member has promised the leader's ballot, and that member is being removed.
+ * - The leader receives a read.
+ * - Before enough replicas have confirmed the read, the removed member is added again with its old disk.
+ *
+ * The leader then needs promises from more members for the new configuration.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -156,7 +159,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // In a smaller cluster, the membership change would need as many replies as the read.
+  // With fewer than five members, the replies that complete the membership change would also confirm the read.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /** Sends a request through the client. Returns the heartbeat replies that follow, which are not delivered yet. */
   const tell = (client: ManualProcess, value: string): readonly InFlightMessage[] => {
@@ -177,8 +180,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const { length: size } = members;
   if (!walk.isLeader(node)) electLeader(logWalk, node);
   hear(tell(walk.pick(clients), `members quorums 2+${size - 1}`));
-  // In this situation, only one other member may have promised the leader's ballot. But all members have promised it.
-  // So the leader restarts and gets a new ballot, which only one of them promises.
+  // This situation needs a ballot that only one other member has promised, but all members have promised the current
+  // one. So the leader restarts and campaigns with a new ballot, whose prepare reaches only one member.
   cluster.restartProcess(node);
   for (const voter of [leaver, ...others])
     for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);

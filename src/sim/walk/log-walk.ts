@@ -121,7 +121,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Lets a replica ask every other replica for decisions, even those that are otherwise unreachable. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A replica that follows a leader asks no others for decisions. So its election timeouts fire first.
+  // A follower asks for decisions only if it knows of a missing slot. The election timeouts make it forget its leader,
+  // so that it asks in any case.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -171,8 +172,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise a replica
  * joins, leaves or replaces another one.
  *
- * A change may be decided late, and must leave a quorum even then. So several changes are pending at once only while
- * all members have their disks.
+ * A pending change might be decided much later, and a quorum must remain even then. So the walk requests overlapping
+ * changes only while all members have their disks.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -201,8 +202,8 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Lets the replicas that are about to stop learn decisions that no other replica knows. Either they decide the slots
- * among themselves, or they receive the decisions from the leader without having voted.
+ * Arranges that only the replicas about to stop know the latest decisions. Either they decide the slots among
+ * themselves, or they receive the decisions from the leader without having voted.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -230,8 +231,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Runs the last steps of the replicas that are about to stop. Each may restart, and together with one remaining replica
- * they elect a leader. The other replicas do not learn of it.
+ * Runs the last steps before the replicas in `gone` stop for good. Replicas may restart. Then the replicas in `gone`
+ * elect a surviving replica as leader, usually while the other survivors are cut off.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -341,7 +342,8 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   }
   const { phase1, phase2 } = logSettings.quorums;
   const leaders = replicas.filter((node) => walk.isLeader(node));
-  // The partition leaves so few members on the leader's side that the others can continue without the leader.
+  // At most this many members may be on the leader's side of a partition, so that the other side still has both
+  // quorums.
   const few = logSettings.members.length - Math.max(phase1, phase2);
   const isCutOff = draw <= 8 && leaders.length > 0 && few > 0;
   const count = isCutOff ? few : walk.random.between(1, replicas.length);
@@ -351,9 +353,9 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log during a random walk, as far as its clients know them. A client that has received the
-// answer to a membership change relies on the new members. So only as many of these members may lose their disks at the
-// same time as their quorums can spare. All other nodes may lose their disks.
+// Tracks the voters of a log during a random walk, from the clients' point of view. Once a client has the answer to a
+// membership change, it relies on the new members. So the walk wipes only as many of these members at once as their
+// quorums can spare. It may wipe any other node.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

@@ -43,7 +43,7 @@ export type InFlightMessage = {
   readonly message: Message;
   readonly key: MessageKey;
   /**
-   * The disk of the sender. `receiverDisk` is the disk that the sender expects at the receiver. `receiverDisk` is null
+   * `senderDisk` is the sender's disk. `receiverDisk` is the disk that the sender expects the receiver to have, or null
    * if nodes do not know each other's disks.
    */
   readonly senderDisk: string;

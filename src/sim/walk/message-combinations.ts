@@ -1,7 +1,7 @@
 /**
- * Coverage of random walks. A combination consists of a message type, the role of the receiver, and the age of the
- * message's ballot compared with the receiver's ballot. A walk prefers combinations that it has not seen. Many walks
- * together must reach all possible combinations.
+ * Coverage of random walks. A combination has three parts: the message type, the receiver's role, and how the message's
+ * ballot compares with the receiver's. A walk prefers combinations that it has not seen. Many walks together must reach
+ * all possible combinations.
  */
 import { type Ballot, compareBallots, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/groups.js';
@@ -126,7 +126,7 @@ function combinationNameOf(code: number): string {
   return `${messageTypes[Math.floor(rest / receiverRoles.length)]}${order} at a ${role}`;
 }
 
-/** Returns the highest ballot of a message, since it tells a leader that it has been replaced. */
+/** Returns the highest ballot in a message. This is the ballot from which a leader learns that it was replaced. */
 function newestBallotOf(message: Message): Ballot | null {
   if (message.type === 'slot-rejected') return message.promised;
   return message.type === 'decisions' ? message.proposals.reduce(newerBallot, null) : ballotOf(message);
@@ -135,8 +135,8 @@ function newestBallotOf(message: Message): Ballot | null {
 const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
   before === null || compareBallots(ballot, before) > 0 ? ballot : before;
 
-// The combinations that at least one in fifty seeds reaches. If such a combination is missing after many seeds, a rule
-// of the protocol has changed, or the walks no longer reach such situations.
+// The expected combinations: at least one in fifty seeds reaches each of them. If one is missing after many seeds,
+// either the protocol has changed or the walks have lost coverage.
 
 /** For each message type, the roles of its receivers, grouped by the age of the message's ballot. */
 type ExpectedCombinations = {

@@ -41,7 +41,7 @@ export class QuickChecker {
   finding: QuickFinding | null = null;
   readonly #slots = new Map<Slot, SlotVotes>();
   readonly #digests = new Map<Slot, number>();
-  /** Hashes of the history below each slot. */
+  /** For each slot, the hash of the history below it. */
   readonly #histories = new Map<Slot, number>();
   /** Disks that may vote. Null as soon as the members of a log have changed. */
   #voters: Set<string> | null = new Set();
@@ -65,7 +65,7 @@ export class QuickChecker {
   slots = 0;
   readonly #ballotText: BallotFormatter;
 
-  /** An atomic broadcast has one quorum size, whichever acceptors are members. */
+  /** With `isBroadcast`, the quorum size stays the same when the members change. */
   constructor(
     private readonly isBroadcast: boolean,
     /** Disks of an earlier run. Steps of the processes with these disks are not checked. */
@@ -236,9 +236,9 @@ export class QuickChecker {
   }
 
   /**
-   * Checks the slot below which a leader reports all slots as decided. A replica relies on this report: if it has
-   * accepted a value with this ballot in a lower slot, it considers this value decided. So these values must be the
-   * chosen values.
+   * Checks a leader's claim that all slots below `decided` are decided. A replica trusts the claim: it treats each
+   * value that it accepted in those slots with the leader's ballot as decided. So each value that the leader proposed
+   * in those slots must be the chosen one.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {
@@ -294,7 +294,7 @@ export class QuickChecker {
     return null;
   }
 
-  /** Checks a configuration. In a log, votes are counted only until the first membership change. */
+  /** Checks a configuration. In a log, this checker stops counting votes at the first membership change. */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
       if (number > 0) this.#voters = null;

@@ -1,6 +1,6 @@
 /**
- * A random walk. The connectivity changes now and then. Each step moves one process, and then delivers the messages
- * that follow, as far as the connectivity allows. Other messages are lost or delayed.
+ * A random walk over a cluster. Each step makes one process act, and then delivers the resulting messages. Some links
+ * are cut, and the cuts change now and then. A message that cannot get through is lost or delayed.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
@@ -158,7 +158,7 @@ export class RandomWalk {
     return this.cluster.deliverMessage(inFlight);
   }
 
-  /** Returns how often the combination of this message was seen before. */
+  /** Returns how often the walk has seen this combination of message and receiver. */
   combinationCountOf({ message, to }: InFlightMessage): number {
     const status = this.#statuses.get(to);
     return status === undefined ? 0 : this.messageCombinations.combinationCountOf(message, status);
@@ -221,7 +221,7 @@ export function deliverDelayedMessages(walk: RandomWalk): string | null {
   return told.length === 0 ? null : `delayed messages arrive: ${told.join(', ')}`;
 }
 
-/** Picks the message whose combination was seen least often, among a few random ones. */
+/** Samples a few messages, and picks the one whose coverage combination (see `MessageCombinations`) is the rarest. */
 function pickLeastSeenMessage(walk: RandomWalk, letters: readonly InFlightMessage[]): InFlightMessage {
   let best = walk.pick(letters);
   for (let more = comparedMessagesMax - 1; more > 0; more--) {

@@ -58,8 +58,8 @@ const logStepsMax = 160;
 const broadcastStepsMax = 80;
 const stepsAfterSituationMax = 20;
 /**
- * Maximum number of steps between a rare situation and the stop of some nodes. With more steps, the nodes could repair
- * what the situation has caused.
+ * Maximum number of steps between a rare situation and the moment when some nodes stop for good. More steps would give
+ * the nodes time to recover from the situation.
  */
 const stepsBeforeLossMax = 4;
 
@@ -121,8 +121,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // If nodes do not know each other's disks, a message to the first incarnation of a node may reach a later
-  // incarnation. To test this, the first messages arrive again later.
+  // Nodes started by hand do not know each other's disks, so a message meant for a node's first incarnation can reach a
+  // later one. To test this, the walk delivers copies of the first messages later.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // The second processes start only after the log exists: two replicas that bootstrap at the same time may both create
@@ -134,8 +134,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // If a new log was bootstrapped, a replica of the old log may wait for the old members forever. So the walk ends
-  // without lost nodes and further requests.
+  // After a second log was bootstrapped, a replica of the old log may wait for the old members forever. In that case
+  // the walk stops no nodes and sends no more requests at its end.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);
@@ -147,8 +147,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
 }
 
 /**
- * Whether the walk ends with only as many nodes as it needs to continue. This choice has its own hash of the seed, so
- * that it does not change the other random choices.
+ * Whether the walk ends with only as many nodes as it needs to continue. The choice uses a separate hash of the seed,
+ * so it does not shift the other random choices.
  */
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
   isSaid ?? hashNumbers(seed, 0x5ba2) % 2 === 0;
@@ -200,8 +200,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A node runs twice only if no node stops for good at the end. Otherwise the walk would not know how many nodes must
-  // remain.
+  // A node is started twice only in walks where no node stops for good. With both, the walk could not tell how many
+  // nodes must remain.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);
@@ -237,14 +237,14 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
   for (const manualProcess of manualProcesses)
     if (random.between(1, lateOneIn) > 1) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
-  // After a rare situation, only few steps follow. With more steps, the nodes could repair what the situation has
-  // caused.
+  // Only a few steps follow a rare situation. More steps would give the nodes time to recover from it.
   const most = Math.min(broadcastStepsMax, options.stepsMax ?? broadcastStepsMax);
   const strokes = startBroadcastInRareSituation(broadcastWalk, isLosing)
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // Proposers of an earlier run may prevent the progress of the next run. Then only the decisions are checked.
+  // If the cluster lost its disks and began a new run, proposers of the old run may block progress. In that case the
+  // walk checks only the decisions.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =
@@ -307,20 +307,20 @@ function finishWalk(
 const quiescenceTimeoutMs = 20_000;
 const quiescenceEventsMax = 100_000;
 /**
- * The same maximum if some nodes have stopped for good. It is longer, so that growing timeouts do not look like an
- * endless wait.
+ * Replaces `quiescenceTimeoutMs` if some nodes have stopped for good. It is longer, so that a node whose timeouts have
+ * backed off is not mistaken for a stuck one.
  */
 const quiescenceTimeoutAfterLossMs = 120_000;
 const eventsAfterLossMax = 1_000_000;
-/** Minimum duration of quiescence. A shorter time may just be the pause between a request and its answer. */
+/** The cluster must stay quiet for this long. A shorter silence might be the gap between a request and its answer. */
 const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Runs until all nodes are quiescent, and returns null. If this takes too long, returns the busy node and the reason,
- * or the problem that `lacks` reports.
+ * Runs until all nodes are quiescent, and returns null. On a timeout, returns a text that names the busy node and its
+ * pending work, or the problem that `lacks` returns.
  *
- * `ask` sends another request. Nodes in `gone` stay down, and some of the others restart from their disks.
+ * `ask` sends one more client request. The nodes in `gone` stay down, and some other nodes restart from their disks.
  */
 function runUntilQuiescent(
   walk: RandomWalk,

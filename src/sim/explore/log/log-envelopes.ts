@@ -26,8 +26,8 @@ export type LogEnvelope = RequestMessage | ReplyMessage;
 export type LogEnvelopes = InternTable<LogEnvelope>;
 
 /**
- * Maximum number of envelopes in an exploration. With this limit, an envelope and the state of its receiver fit into
- * one key.
+ * Maximum number of envelopes in an exploration. The limit lets a cache pack an envelope and the state of its receiver
+ * into one number.
  */
 export const logEnvelopesMax = 2 ** 16;
 
@@ -47,7 +47,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // A heartbeat that reports no decision is not explored, since it only prevents other replicas from campaigning.
+      // The exploration skips heartbeats that carry no decision. Their only effect is to keep other replicas from
+      // campaigning.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

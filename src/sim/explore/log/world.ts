@@ -39,7 +39,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** Rejects a request. `who` is the sender of the request, and receives the rejection. */
+  /** A replica rejects a request. `who` sent the request and receives the rejection. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -74,9 +74,7 @@ export type LogWorld = {
 
 const noFindings: readonly Finding[] = [];
 
-/**
- * The last number of a state contains two values: the remaining catch-ups times this unit, plus the remaining crashes.
- */
+/** The last number of a state packs two budgets: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
 const catchUpBudgetUnit = 16;
 
 export function createLogWorld(options: LogWorldOptions): LogWorld {
@@ -125,8 +123,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // A candidate chooses a round above the highest round that its voters report. There is a step for each highest
-    // round that some quorum can report.
+    // A candidate chooses a round above the highest round that its voters have promised. That round depends on which
+    // quorum votes, so the exploration takes one step for each possible highest round.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -233,8 +231,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the replica whose id is used in the states of this replica. Replicas that may not lead all use the id of the
- * first of them, so that equal states get the same number.
+ * Returns the replica id under which the states of the replica at `place` are stored. All replicas that may not lead
+ * share the lowest of their ids, so that their equal states get the same number.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;
@@ -272,7 +270,7 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, r${other} ${batchWords(all[other]?.executedValues[slot] ?? '')}`;
       findings.push({ property: 'agreement', text });
     }
-    // Each higher ballot must propose a chosen value again. So a quorum of acceptors must still hold this value.
+    // Once a value is chosen, every higher ballot proposes it again. So a quorum of acceptors must still hold it.
     if (holding >= phase2) continue;
     const text = `${what}, but ${formatQuantity(holding, 'acceptor')} accepted it, and a quorum needs ${phase2}`;
     findings.push({ property: 'learned-means-chosen', text });

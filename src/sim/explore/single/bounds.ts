@@ -9,15 +9,15 @@ export type SingleDecreeBounds = {
   readonly learners: number;
   /** Highest round of a ballot. A step that would begin a higher round is not taken. */
   readonly rounds: number;
-  /** Number of deliveries in a run that may leave a copy of the message in flight. 'any' means no limit. */
+  /**
+   * Maximum number of duplicates in a run: deliveries that leave a copy of the message in flight. 'any' means no limit.
+   */
   readonly duplicates: number | 'any';
   /** Number of crashes in one run, over all nodes. A crashed node restarts from its disk at once. */
   readonly crashes: number;
   /** Number of times that each retransmission timer may fire. Back-off timers are limited only by the rounds. */
   readonly timers: number;
-  /**
-   * Whether there is a separate step for the loss of a message. If not, a lost message is one that is never delivered.
-   */
+  /** Whether losing a message is a step of its own. If not, a loss is modelled by never delivering the message. */
   readonly loss: boolean;
 };
 

@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. If one of them is an acceptor, the envelope is stored with this acceptor, and
- * `from` or `to` is null for it.
+ * A message with its sender and receiver. A message to or from an acceptor is stored with that acceptor, so the
+ * acceptor's id is left out: `to` or `from` is null.
  */
 export type Envelope = {
   readonly from: NodeId | null;
@@ -28,7 +28,10 @@ export type Envelope = {
 
 export type Envelopes = InternTable<Envelope>;
 
-/** Maximum number of envelopes in one exploration. With this limit, an envelope and its owner fit into one key. */
+/**
+ * Maximum number of envelopes in one exploration. The limit lets a cache pack an envelope and an acceptor's index into
+ * one number.
+ */
 export const envelopesMax = 2 ** 16;
 
 export const createEnvelopes = (): Envelopes => createInternTable<Envelope>();

@@ -28,9 +28,11 @@ import { createVectorMap, itemOf } from '../intern.js';
 import type { NodeStates } from '../node-states.js';
 
 /**
- * Called for each possible step. The next call overwrites `next`. `who` is the node that steps. `what` is the number of
- * the delivered envelope, or the index of the timer. `place` is the index of the acceptor with which the envelope was
- * stored, or `missingAcceptorIndex`.
+ * Called for each possible step.
+ * - `next` is the resulting state. The next call overwrites it.
+ * - `who` is the node that steps.
+ * - `what` is the number of the delivered envelope, or the index of the timer.
+ * - `place` is the index of the acceptor whose column held the envelope, or `missingAcceptorIndex`.
  */
 export type VisitSuccessor = (
   next: Int32Array,
@@ -63,8 +65,8 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Delivers an envelope to a proposer or learner. The envelope is in a set of envelopes. `holder` is the index of this
-   * set in the state vector, and `without` is the number of the same set without the envelope.
+   * Delivers an envelope to a proposer or learner. `holder` is the index in the state vector of the part that holds the
+   * envelope. `without` is the value of that part once the envelope is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -189,8 +191,8 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
 
 export type StepCheck = {
   /**
-   * Returns the violations of a step. `who` takes the step, and `next` is the state after it. `own` contains the
-   * violations that the history of `who` shows without the other nodes. `isNews` says whether this history has changed.
+   * Returns the violations of a step by node `who` that leads to the state `next`. `own` lists the violations found in
+   * this node's history alone. `isNews` says whether the step changed that history.
    */
   findingsOfStep(next: Int32Array, who: NodeId, own: readonly Finding[], isNews: boolean): readonly Finding[];
 };

@@ -1,7 +1,7 @@
 /**
- * The steps of acceptors. An acceptor and all messages to and from it form one part of a state, called the acceptor's
- * column. A step of an acceptor changes only its column, so the steps of each column are computed only once. The
- * promises and votes that proposers and learners have counted belong to the states of these nodes, not to the column.
+ * The steps of acceptors. One part of a state holds an acceptor and all messages to and from it. This part is called
+ * the acceptor's column. A step of an acceptor changes only its column, so the steps of each column are computed only
+ * once. Once a proposer or learner has counted a promise or vote, that fact is in its own state, not in the column.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -55,7 +55,7 @@ export type AcceptorWithLinks = {
   readonly outbound: EnvelopeSet;
 };
 
-/** A step within the column. `envelopeOrTimerIndex` is -1 for a crash. */
+/** A step that changes only one acceptor's column. `envelopeOrTimerIndex` is -1 for a crash. */
 type AcceptorMove = {
   readonly type: MoveType;
   readonly envelopeOrTimerIndex: number;
@@ -64,7 +64,7 @@ type AcceptorMove = {
   readonly changesHistory: boolean;
 };
 
-/** A message from the column to another node. */
+/** A message in flight from an acceptor to another node. */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
 type AcceptorTransitions = {
@@ -225,7 +225,7 @@ function outboundDeliveriesOf(
 // Functions that compute each step of a proposer or learner once, and look it up afterwards.
 
 export type ProposerLearnerStep = StateAfterStep & {
-  /** Envelopes that the step adds to the columns of acceptors. */
+  /** Envelopes that the step sends to acceptors. */
   readonly acceptorEnvelopes: readonly { readonly acceptorIndex: number; readonly envelopeId: number }[];
   readonly proposerLearnerEnvelopes: readonly number[];
   /**

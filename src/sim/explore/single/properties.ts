@@ -175,8 +175,8 @@ const isSameProposal = (a: Proposal, b: Proposal): boolean =>
 const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter): string =>
   ballot === null ? 'nothing' : ballotText(ballot);
 
-// Properties over the histories of all nodes. If a single node can violate a property, only the history of this node is
-// checked. The checks use no state of the roles.
+// Properties over the histories of all nodes. A property that a single node can violate is checked on that node's
+// history alone. The checks read only histories, never the state of a proposer, acceptor or learner.
 
 /** A node with its history. Lists of such nodes are in ascending order: proposers, acceptors, learners. */
 export type HistoryOfNode = { readonly node: NodeId; readonly history: NodeHistory };
@@ -251,8 +251,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` contains only the lower ballots with votes. All other lower ballots are safe if a quorum has promised
-      // the ballot of the proposal.
+      // `lower` contains only the lower ballots that have votes. A lower ballot without votes is safe if a quorum has
+      // promised the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${labelOf(configuration, node)} proposes ${formatProposal(proposal, ballotText)}`;

@@ -1,6 +1,7 @@
 /**
- * The explored world for single decrees: nodes with the shipped code, a set of messages in flight, and every possible
- * next step. The exploration starts after the election. It has no clients, but a request to each proposer is in flight.
+ * The explored world for single decrees: nodes that run the shipped code, a set of messages in flight, and every
+ * possible next step. The exploration starts after the election. Clients are not modelled; instead, the initial state
+ * has one request in flight to each proposer.
  */
 import { decreeNumber } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
@@ -173,7 +174,7 @@ type InternedDefinitions = {
   readonly proposerLearnerLinks: readonly EnvelopeSet[];
 };
 
-/** Creates a sender, which remembers the definitions that one receiver has. */
+/** Creates a sender for one other thread. It remembers which definitions that thread already has. */
 function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLinks }: InternedParts) {
   const told = { parcels: 0, nodes: 0, columns: 0, middle: 0 };
   return (states: Int32Array): StateBatch => {
@@ -191,7 +192,7 @@ function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLin
   };
 }
 
-/** Creates a receiver, which remembers the numbers of one sender and renumbers its states in place. */
+/** Creates a receiver for one other thread. It translates that thread's part numbers into its own, in place. */
 function createStateReceiver({
   layout,
   envelopes,
