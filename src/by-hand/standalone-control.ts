@@ -122,7 +122,9 @@ export class StandaloneNodes implements RequestReceivers {
     for (const node of this.#named) this.#record(node, 1, { type: 'not-reporting', how: 'not yet' });
   }
 
-  /** Returns the configuration, including the nodes that report now. */
+  /**
+   * Returns the configuration, extended by the nodes that it does not list but that are reporting to this dashboard.
+   */
   get configuration(): ClusterLayout {
     const others = [...this.#reportingNodes.keys()].filter((node) => !this.#named.includes(node)).sort((a, b) => a - b);
     const withClients = (): ClusterLayout => ({ ...this.#configuration, clients: others });
@@ -151,7 +153,7 @@ export class StandaloneNodes implements RequestReceivers {
     });
     // The node may report as soon as it receives its first frame, so this record must come before that frame.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // A client of a replicated log chooses a new id at each start, so its starts are not counted.
+    // Restarts are counted only for nodes with a fixed id. A client of a replicated log picks a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

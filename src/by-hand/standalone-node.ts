@@ -421,8 +421,7 @@ class DuplicateIdCheck {
   #found: (isThere: boolean) => void = () => {};
 
   constructor(cluster: string, replica: number) {
-    // The random id of this process. If a forwarded port returns the replica's own question, the replica recognises it
-    // by this id.
+    // `process` is a random id. Port forwarding can send our own query back to us, and this id lets us ignore it.
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 

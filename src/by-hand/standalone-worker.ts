@@ -25,13 +25,13 @@ export type StandaloneOptions = {
   readonly seed: number;
   /** Faults from the command line. */
   readonly rules: readonly FaultRule[];
-  /** Receives all records of this node: its steps and all others. */
+  /** Receives every trace record of this node, not only the step records. */
   readonly report: (record: NodeRecord) => void;
   /** Prints one sentence for the user. */
   readonly note: (sentence: string) => void;
   /** Called when a dashboard connects to this node or disconnects. */
   readonly onWatchedChange?: (isWatched: boolean) => void;
-  /** Ends this process if a dashboard requests it. The dashboard itself cannot send a signal. */
+  /** Ends this process at a dashboard's request. A dashboard cannot send signals to a hand-started node. */
   readonly endProcess?: (how: 'stop' | 'kill') => void;
 };
 
@@ -90,7 +90,7 @@ export function createStandaloneWorker(options: StandaloneWorkerOptions): {
 const endThisProcess = (how: 'stop' | 'kill'): void =>
   void process.kill(process.pid, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
 
-/** Returns the options of the worker. Options that need a supervisor are empty. */
+/** Returns the worker's options. Those that apply only under a supervisor, such as `hubUrl`, are left empty. */
 const workerOptionsOf = ({ node, incarnation, cluster, configuration, udp, seed }: StandaloneWorkerOptions) => {
   const options: WorkerOptions = {
     node,

@@ -78,8 +78,8 @@ export function exitAfterFlush(code: number): void {
 }
 
 /**
- * Exits after an error of standard output. `codeUnread` is the exit code if the reader has exited, as in `paxos-tui
- * presets | head -n 1`.
+ * Exits after a write to standard output has failed. `codeUnread` is the exit code for a closed pipe, as in
+ * `paxos-tui presets | head -n 1`.
  */
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);

@@ -28,8 +28,8 @@ export function isColourWanted({ color }: Pick<RunOptions, 'color'>, environment
 }
 
 /**
- * Whether to use only ASCII. --ascii and --no-ascii decide this. Without them, it depends on the terminal and the
- * locale, since some have no characters for lines.
+ * Whether to use only ASCII. --ascii and --no-ascii decide. Without them, ASCII is used if the terminal or the locale
+ * may lack box-drawing characters.
  */
 export function isAsciiWanted({ ascii }: Pick<RunOptions, 'ascii'>, environment = process.env): boolean {
   const { TERM = '', LC_ALL, LC_CTYPE, LANG } = environment;

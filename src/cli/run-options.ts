@@ -15,7 +15,7 @@ export type RunOptions = {
   readonly record?: string;
   /** The app of a log: a built-in one, or a state machine of the user, whose file is already loaded. */
   readonly app?: AppName;
-  /** `kernel`: the kernel drops datagrams. Absent: this program drops them. */
+  /** Who drops datagrams: the kernel if this is `kernel`, or this program if it is absent. */
   readonly netem?: string;
   readonly logLevel: SentenceLevel;
   readonly color: boolean;

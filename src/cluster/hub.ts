@@ -23,8 +23,8 @@ export type WorkerLink = {
   end(): void;
   receivedFrameCount(): number;
   /**
-   * Resolves when the hub has passed on everything that the worker sent. Resolves to true if the worker closed the
-   * connection normally.
+   * Resolves once the hub has passed on everything that the worker sent: to true if the worker closed the connection
+   * normally, else to false.
    */
   readonly closedNormally: Promise<boolean>;
 };
@@ -82,7 +82,7 @@ export class WebSocketHub {
     this.#server.emit('connection', stream);
   }
 
-  /** The address for workers. It contains no token, since workers send their token in the header. */
+  /** The URL that workers connect to. It contains no token, since workers send their token in an HTTP header. */
   get workerUrl(): string {
     return `ws://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
   }

@@ -202,8 +202,8 @@ export class Journal {
   }
 
   /**
-   * Reads the file to its end, and then adds the listener to the others in the same turn of the event loop. So the
-   * listener gets each record exactly once.
+   * Delivers the past records from the file, then subscribes the listener to new records. It subscribes in the same
+   * event-loop turn in which it reaches the end of the file, so the listener gets each record exactly once.
    */
   async #catchUp(listener: BatchListener, subscription: { readonly isCancelled: boolean }): Promise<void> {
     const file = await open(this.path, 'r').catch(() => null);

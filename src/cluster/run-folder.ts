@@ -93,8 +93,8 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Eight hexadecimal digits that identify the running kernel. A lock can be checked only by processes of the same
- * kernel.
+ * Returns eight hexadecimal digits that identify the running kernel, from its boot id. A process can check a lock only
+ * if the lock was taken under the same kernel.
  */
 function kernelId(): string {
   const name = machineBootId();
@@ -235,7 +235,7 @@ function takeLock(path: string): Lock | null {
   const place = socketAddressFor(join(dirname(path), temporarySocketName));
   if (place === null) return null;
   const server = createServer((visitor) => visitor.destroy());
-  // `listen` binds the socket to its path before it returns. So the next lines can check whether this succeeded.
+  // Errors are ignored here. `listen` binds the socket synchronously, so `server.listening` below shows a failure.
   server.on('error', () => {});
   server.listen(place.address);
   server.unref();

@@ -18,7 +18,7 @@ export type CoursePlan = {
   /** Absolute path of the folder. The programs run in a copy of it. */
   readonly folder: string;
   readonly conventions: ProgramConventions;
-  /** Warnings about problems that were corrected in the copy. */
+  /** Warnings about problems of the folder that were fixed in the copy in which the programs run. */
   readonly remarks: readonly string[];
   readonly acceptors: { readonly running: number; readonly max: number };
   readonly proposers: number;

@@ -47,13 +47,13 @@ const pollIntervalMs = 40;
 /** Time after which a program is assumed to listen, on systems that do not report it. */
 const assumedStartDurationMs = 1_500;
 /**
- * Limits for the datagrams that wait in a program's socket. The socket has room for some 200 small datagrams, but the
- * relay sends in larger bursts than programs do. With these limits, a program loses datagrams only if it does not read
- * at all.
+ * Limits for the unread datagrams that the relay puts into a program's socket. The socket holds about 200 small
+ * datagrams, and the relay's bursts, which are larger than a program's, could overflow it. With these limits, a program
+ * loses datagrams only if it stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
-/** Minimum memory that the system uses for a datagram. */
+/** The kernel charges at least this many bytes of a socket's buffer for each datagram. */
 const datagramBytesMin = 768;
 const queuedDatagramsMax = 20_000;
 
@@ -313,8 +313,9 @@ function readUdpListeners(): readonly UdpListener[] | null {
 }
 
 /**
- * Parses a line such as " 73: 0100007F:1F90 00000000:0000 07 00000000:00000000 00:00000000 00000000 0 0 12345 2
- * 0000000000000000 0".
+ * Parses a line of /proc/net/udp, such as:
+ *
+ * `73: 0100007F:1F90 00000000:0000 07 00000000:00000000 00:00000000 00000000 0 0 12345 2 0000000000000000 0`
  */
 function parseListenerLine(line: string): readonly UdpListener[] {
   const words = line.trim().split(/\s+/);

@@ -454,8 +454,8 @@ class CourseSession {
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // If a learner has printed enough lines and still lacks a value, it has printed a wrong value instead. More time
-    // would not help.
+    // A learner that has printed one line per submitted value but still lacks a value has printed a wrong one. Waiting
+    // longer would not help.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
@@ -542,7 +542,7 @@ const lowPriorityCommand = ['nice', '-n', '10'];
  * The option --norc is necessary, since bash reads the user's settings if its input is a socket.
  */
 const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['/bin/sh']), '-c', 'exec "$0" "$@"'];
-/** Number of values that a client receives at once. One record holds all of them. */
+/** Number of values written to a client at once when there is no rate limit. Each batch is one trace record. */
 const valueBatchMax = 500;
 
 const externalTrafficText =

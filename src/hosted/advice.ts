@@ -24,9 +24,9 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * Number of messages a second that a program may send to every other node. More messages count as a flood. The limit is
- * high, since some programs send many heartbeats. Requests of clients raise the limit, since a leader sends each
- * request to all other nodes more than once.
+ * A program counts as flooding if it sends more than this many messages a second per peer. The limit is high, since
+ * some programs send many heartbeats. Each client request raises it by `messagesPerRequestMax`, since a leader sends
+ * each peer several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

@@ -116,7 +116,7 @@ export class ClientLoad {
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
-    // Without any fulfilled request the run proves nothing, and a final read would not change that.
+    // If no request has succeeded, the run proves nothing, and a final read would not change that.
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
@@ -136,8 +136,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends the last requests of a workload without a final read. These requests go only to nodes that fulfil requests,
-   * since a refusal by a follower proves nothing.
+   * Sends `lastRequests`, for a workload that has no `finalRead`. They go only to the nodes in `able`, which serve
+   * requests, since a follower's refusal would prove nothing.
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;
@@ -147,7 +147,7 @@ export class ClientLoad {
     }
   }
 
-  /** Repeats the final read until all nodes give the same answer twice, or until nothing has changed for a while. */
+  /** Repeats the final read until all nodes agree in two rounds in a row, or no answer has changed for a while. */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;
     const beganMs = run.loadAdjustedTimeMs();

@@ -119,8 +119,8 @@ function handleRequest<Node extends ProgramNode>(
 }
 
 /**
- * Refuses a request about a process. Clients and services have no process of their own, since they run within paxos-tui
- * itself.
+ * Returns the error for a request that needs a process but names a node without one. Clients and services run inside
+ * paxos-tui itself.
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)

@@ -90,7 +90,8 @@ function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): nu
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // The sum can shrink, since it no longer contains a process that has exited without a waiting parent.
+  // The total of our processes can decrease: it loses the time of a process that exits without its parent waiting for
+  // it.
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }

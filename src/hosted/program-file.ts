@@ -40,7 +40,7 @@ type ScriptFirstLine = {
   readonly hasWindowsLineEnd: boolean;
 };
 
-/** Maximum length of the first line in bytes. Operating systems read fewer bytes. */
+/** Number of bytes read to find a script's `#!` line. This is more than operating systems read for it. */
 const fileHeadBytes = 512;
 
 /**

@@ -87,7 +87,7 @@ export function createWorkload(
  */
 const activeKeyCount = 3;
 const operationsPerKey = 60;
-/** Number of latest keys that are read again at the end. */
+/** At the end of the run, this many of the newest keys are read again. */
 const finalReadKeysMax = 10;
 /** Average number of operations between two reads of an old key. These reads find nodes that have lost the key. */
 const operationsPerOldKeyRead = 12;
@@ -151,7 +151,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
       if (draw === 5 && uncommitted.size > 0)
         return { type: 'commit_offsets', offsets: Object.fromEntries(uncommitted) };
       if (draw > 6 && positions.size > 0) return { type: 'poll', offsets: Object.fromEntries(positions) };
-      // The client subscribes to some of the keys and continues at their committed offsets.
+      // Like a Kafka consumer, the client subscribes to some keys and resumes from their committed offsets.
       return { type: 'list_committed_offsets', keys: keys.filter(() => random.between(0, 2) === 0) };
     },
     observeAnswer(request, answer, client = 0) {

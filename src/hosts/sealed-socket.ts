@@ -189,8 +189,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender has another key. The answer lets the sender tell its user about the wrong key, too. It is not longer
-      // than the question, so it cannot amplify an attack. It asks nothing, so no further answer follows.
+      // The sender uses a different key. We answer, so that the sender can warn its user too. The answer is no longer
+      // than the request, so it cannot amplify an attack. It requests nothing, so the exchange ends there.
       const asker = requesterIncarnationId(bytes);
       if (asker !== null) greet({ ...newPeer(sender.address, sender.port), incarnationId: asker });
       return;

@@ -1,7 +1,4 @@
-/**
- * The multicast group from which a node of an atomic broadcast receives datagrams. Each receiver of the group gets a
- * copy.
- */
+/** The multicast group that a node of an atomic broadcast listens to. Each member gets a copy of each datagram. */
 import type { NodeId } from '../paxos/ballot.js';
 import { nodeIdForGroup, type GroupName } from '../paxos/groups.js';
 import { type ClusterLayout, multicastGroupOf } from '../paxos/configuration.js';
@@ -10,8 +7,9 @@ export type GroupSubscription = {
   /** The node id that stands for the group in datagrams. */
   readonly groupNodeId: NodeId;
   /**
-   * Each receiver of a multicast datagram gets its own copy of the message. Returns the number of this node's copy. The
-   * configured nodes of the group, without the sender, get the copies 0, 1 and so on. Any other node gets copy 0.
+   * Returns this node's index among the receivers of a multicast from `sender`. The index identifies this node's copy
+   * of the message. The group's configured nodes, except the sender, are numbered from 0. A node that is not configured
+   * gets 0.
    */
   placeAmongReceiversOf(sender: NodeId): number;
 };

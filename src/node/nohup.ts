@@ -1,10 +1,10 @@
 /**
- * Decides whether the program ignores SIGHUP (a hang-up), as it must under `nohup`. Node.js does not keep this setting:
- * when it starts, it restores the default action of every signal.
+ * Decides whether the program should ignore SIGHUP, as it must under `nohup`. It cannot inherit that setting, since
+ * Node.js resets every signal to its default action at startup.
  *
- * So the program looks for the command `nohup` in its environment variables. Most shells and the start scripts of this
- * program store it there, but `sh` and `env` do not. If `nohup` is not found, a program without a terminal ignores
- * SIGHUP, since a program under `nohup` usually has no terminal.
+ * So the program looks for signs of `nohup` in the environment: `$_`, which most shells set but `sh` and `env` do not,
+ * and PAXOS_TUI_NOHUP, which our start scripts set. A program without a terminal ignores SIGHUP too, since it may be
+ * running under a `nohup` that left no sign.
  */
 import { isatty } from 'node:tty';
 

@@ -1,4 +1,4 @@
-/** Storage for a node's promises: memory, which is lost when the process ends, or a disk. */
+/** Storage for the records that a node persists: a disk, or memory, which is lost when the process exits. */
 import { type PersistRecord, diskWriteOf } from '../paxos/effect.js';
 import { randomBytes } from './files.js';
 

@@ -10,7 +10,9 @@ export type ReceivedDatagram = {
   readonly bytes: Uint8Array;
   /** The sender's address. Reading its fields takes as long as decoding the datagram, so read them only if needed. */
   readonly sender: { readonly address: string; readonly port: number };
-  /** The index of the sender in a cluster on several hosts. `send` uses it for the answer. */
+  /**
+   * If the cluster spans several hosts: the sender's index in the socket's address list. Pass it to `send` to reply.
+   */
   readonly peerIndex?: number;
   /** The reason why the datagram must not be used, as defined in sealed-socket.ts. */
   readonly refusal?: DatagramRefusalReason;

@@ -172,8 +172,8 @@ function printUnansweredCount({ requestLog, timeoutMs }: StandaloneClient, code:
 }
 
 /**
- * Mentions requests that have waited for long. If a request is not answered within the client's time limit, ends the
- * client.
+ * Tells the user when a request has been pending for a long time. Ends the client if a request exceeds the client's
+ * time limit.
  */
 function createWaitReminder(client: StandaloneClient, tell: (sentence: string) => void) {
   const { requestLog, timeoutMs } = client;
@@ -243,8 +243,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Does not poll while a request is pending. This request may be a message of the user. The client learns the number
-    // of this message only from the answer, and would otherwise show the message twice.
+    // Does not poll while a request is pending, since that request might post the user's own chat message. Until the
+    // answer gives us that message's number, a poll could fetch the message and show it a second time.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

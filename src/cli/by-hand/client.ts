@@ -95,7 +95,7 @@ async function* readLines(input: AsyncIterable<Buffer>): AsyncGenerator<string, 
   return undefined;
 }
 
-/** Waits for the result of a line. Returns null if the next line may be sent, or else the exit code. */
+/** Waits for the result of one input line. Returns the exit code, or null if the next line may be sent. */
 async function waitForOutcome(
   client: StandaloneClient,
   outcome: Promise<OperationOutcome>,

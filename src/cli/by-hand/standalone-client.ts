@@ -145,7 +145,7 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
 const expectedRefusals: ReadonlySet<DatagramRefusalReason> = new Set(['earlier start', 'repeated']);
 
 export type AnsweredRequest = {
-  /** Number of the user's request, from 1. Requests of the program itself are not counted. */
+  /** Number of the user's request, from 1. Background requests, such as chat polls, are not counted. */
   readonly requestNumber: number;
   readonly operation: string;
   readonly result: string;
@@ -162,7 +162,7 @@ export type ClientListener = {
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */
   onRefused(reason: string): void;
-  /** Called with the answer to a request of the program itself. */
+  /** Called with the answer to a background request, which the client sent on its own. */
   onBackgroundAnswer(operation: string, result: string): void;
   /** Called with the first refused datagram for each reason. */
   onDatagramRefused(record: RefusedDatagramRecord): void;
@@ -186,8 +186,8 @@ export type ClientRequestLog = {
 };
 
 /**
- * Classifies operations. For a read, the replicas create no session. A background operation is sent by the program
- * itself, not by the user.
+ * Classifies operations. A read needs no session at the replicas. A background operation, such as a poll for chat
+ * messages, is sent by the client on its own, not by the user.
  */
 export type OperationClassifier = {
   readonly isRead: (operation: string) => boolean;

@@ -197,7 +197,7 @@ const refusalHints: { readonly [reason in DatagramRefusalReason]?: string } = {
   'other configuration': ', so not all processes were started with the same --acceptors',
 };
 
-/** A request without an answer for this time is reported. Even on a busy machine, an answer takes less time. */
+/** A request is reported as unanswered after this time. Even a busy machine answers sooner. */
 const replyTimeoutMs = 10_000;
 
 /**

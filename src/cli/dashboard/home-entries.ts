@@ -228,8 +228,8 @@ export async function loadAllEntries(
 }
 
 /**
- * Returns the home entry for a term of the glossary. The entry opens `shown`, the question that explains the term best.
- * Without such a question, there is no entry.
+ * Returns the home screen's entry for a glossary term. Selecting it opens `shown`, the question that explains the term
+ * best. Returns no entry if `shown` is undefined.
  */
 function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): readonly HomeEntry[] {
   if (shown === undefined) return [];

@@ -196,7 +196,8 @@ export async function presetWithManualFaults(
   }
   const title = String(document.get('title'));
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
-  // The preset keeps the pace of the run. At another pace, each fault would hit other messages.
+  // The preset keeps the pace of the run. Faults are scheduled by time, so at another pace they would hit other
+  // messages.
   const pace = clock.paceAt(earliest.atMs);
   document.set('pace', pace);
   if (pace !== 'full') document.set('headless', pace);

@@ -1,6 +1,6 @@
 /**
- * Submissions of the course on atomic broadcast. The tests are the six tests of the course's harness, and then harder
- * ones. No program without consensus passes the harder tests. All tests check the properties of src/checker/course.
+ * Grades submissions for the course on atomic broadcast. Runs the six tests of the course's own harness, and then
+ * harder tests that a program passes only with consensus. All tests check the properties in src/checker/course.
  */
 import { randomBytes } from 'node:crypto';
 import { noFault } from '../../faults/settings.js';
@@ -85,8 +85,8 @@ const faultFreeTests: readonly string[] = [
 const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-each'];
 
 /**
- * Time for the proposers to agree on a leader before the clients start. Each attempt has its own time. The harness
- * waits 10 seconds.
+ * Time for the proposers to elect a leader before the clients start: 1 s in the first attempt at a test, 10 s in the
+ * second. The course's own test harness waits 10 s.
  */
 const startupDelaysMs = [1_000, 10_000];
 /**

@@ -225,8 +225,8 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Repeats a test that failed while other software kept the machine busy. On a busy machine, the timers of the programs
-// fire too early. So the failure proves nothing, unless it would also happen with more time.
+// Repeats a test that failed while other software kept the machine busy. On a busy machine, the programs time out on
+// peers that are merely slow. So the failure proves nothing, unless more time could not have prevented it.
 
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */

@@ -97,9 +97,9 @@ function startCommandOf(submission: string): Pick<HostedRunPlan, 'command' | 'co
 }
 
 /**
- * Returns the path of each submission's program. If the submissions are folders, `bin` is the name of the program in
- * each folder. Otherwise a shell has expanded a pattern after --bin: `bin` is the first program, and `submissions` are
- * the others.
+ * Returns the path of each submission's program. If the submissions are folders, `bin` is the program's name in each
+ * folder. Otherwise the shell has expanded a glob after --bin, so `bin` is the first program and `submissions` are the
+ * remaining ones.
  */
 export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
   if (bin === undefined) return submissions;

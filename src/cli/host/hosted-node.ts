@@ -211,7 +211,8 @@ function storeOperationOf({ type, key, value, from, to }: MessageBody): string |
 }
 
 /**
- * Quotes a value as one word. Control characters that JSON allows are escaped, since the commands do not allow them.
+ * Quotes a value as one word of a state-machine command. Escapes U+007F to U+009F too: JSON allows these control
+ * characters, but commands do not.
  */
 const quoteJsonWord = (value: unknown): string =>
   quoteWord(

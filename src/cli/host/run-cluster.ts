@@ -26,8 +26,8 @@ type JunitTarget = { readonly name: string; readonly junitFile: string | undefin
 
 type HostedRunReport = JunitTarget & {
   /**
-   * A command with faults. This command is suggested after a run without faults, since a program that passes such a run
-   * may still be wrong.
+   * The same command line with faults added. It is suggested after a run without faults, since a program that passes
+   * such a run may still be wrong.
    */
   readonly harderCommand?: string;
 };

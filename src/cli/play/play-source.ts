@@ -13,8 +13,8 @@ import { locateScenario, readScenarioText, unknownScenarioText } from '../prove/
 export type PlayScriptResult =
   | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
   /**
-   * A scenario of a log or a broadcast. It can be shown step by step, but not played by hand. `text` contains the
-   * answers.
+   * A scenario for a replicated log or a broadcast. It can be shown step by step, but not played by hand. `text` is the
+   * scenario with the output of each of its commands.
    */
   | {
       readonly ok: true;
@@ -35,8 +35,8 @@ const defaultNames = ['Amy', 'Ben', 'Cal', 'Dan', 'Eva', 'Fay', 'Gus', 'Hal', 'I
 const defaultAcceptors = 5;
 
 /**
- * Creates the script for free play, in which the nodes have names of people. The first nodes are both acceptors and
- * proposers. If there are more acceptors than proposers, or fewer, the last nodes have only one of these roles.
+ * Creates the script for free play, in which nodes are named after people. With 5 acceptors and 2 proposers, for
+ * example, the first two nodes have both roles and the other three are only acceptors.
  */
 export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOptions): PlayScriptResult {
   const wanted = Math.max(acceptors ?? (names === undefined ? defaultAcceptors : 0), proposers ?? 0);

@@ -1,4 +1,4 @@
-/** paxos-tui scenario NAME...: replays scenarios and compares each answer with the one in the file. */
+/** paxos-tui scenario NAME...: replays scenarios and compares each command's output with the one in the file. */
 import { closeSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { writeAll } from '../../node/files.js';
 import { createMachine } from '../../paxos/machine.js';
@@ -42,8 +42,8 @@ async function playScenario(
   }
   const replay = replayScenario(read.text, createMachine);
   if (!replay.ok) {
-    // Prints the steps before the wrong command. They show the messages in flight, so the user can see which commands
-    // are possible.
+    // Prints the steps before the invalid scenario command. They list the messages in flight, so the user can see which
+    // commands would be valid.
     if (options.quiet !== true && replay.text.includes('----')) process.stdout.write(printableText(replay.text));
     return exitWithUsageError(`${name}:${replay.line}: ${printable(replay.reason)}`);
   }
@@ -92,8 +92,8 @@ function writeAnswers(file: string, before: string, after: string, what: string)
 }
 
 /**
- * Overwrites the file in place. If the disk is full, restores the old text. There is enough space for it, since the
- * file is truncated only after the new text was written.
+ * Overwrites the file in place. If the write fails, as on a full disk, restores the old text. The old text still fits,
+ * since the file is truncated only after a successful write.
  */
 function overwriteOrRestore(file: string, text: string): void {
   const descriptor = openSync(file, 'r+');

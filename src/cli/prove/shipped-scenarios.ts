@@ -51,8 +51,8 @@ async function readShippedScenario(folder: string, relative: string): Promise<Sh
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /**
- * Returns the file of a scenario. NAME and TOPIC/NAME are searched among the shipped scenarios, also by their earlier
- * names. Any other text is a path.
+ * Returns the file of a scenario. Looks up NAME or TOPIC/NAME among the shipped scenarios; the old name of a renamed
+ * scenario works too. Anything else is taken as a path.
  */
 export async function locateScenario(
   nameOrPath: string,

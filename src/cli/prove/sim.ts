@@ -1,4 +1,4 @@
-/** paxos-tui sim PRESET: simulates one seed and prints it, or many seeds on all cores. */
+/** paxos-tui sim PRESET: simulates one seed and prints the run, or simulates many seeds on all cores. */
 import { once } from 'node:events';
 import { undecidedReason } from '../../checker/expectation.js';
 import { type DecisionUnit, decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
@@ -65,9 +65,10 @@ async function mergeReportFiles(
 }
 
 /**
- * Loads the preset. Its random settings are chosen with a fixed seed, so that two simulations differ only by --seed. If
- * the clients of a log send nothing by themselves, adds a request, since an empty log violates nothing. Runs with
- * random faults need no such request, since their schedules contain requests.
+ * Loads the preset. Its random settings are drawn with a fixed seed, so that two simulations differ only by --seed.
+ *
+ * If the clients of a replicated log would wait for a user, gives them a request to send, since an empty log tests
+ * nothing. Runs with random faults (--seeds, --swarm) generate their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,

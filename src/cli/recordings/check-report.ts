@@ -42,8 +42,8 @@ export type CheckReport = {
  */
 export type ReplayFinding = {
   /**
-   * Whether the same version of the core has written the recording. If so, another version cannot be the cause of a
-   * difference.
+   * Whether the recording was written by this version of the core. If so, a version change cannot explain a difference
+   * in the replay.
    */
   readonly isSame: boolean;
   readonly steps: number;
