@@ -12,8 +12,8 @@ export const keyBytes = 32;
 export type LoadedCluster = Required<Pick<StandaloneNodeOptions, 'logSettings' | 'ports' | 'multiHostSettings'>>;
 
 /**
- * The options of a node that reads a configuration file. If `app` is null, the node uses the same app as the replicas
- * that run on this host. If no replica runs on this host, the node uses the chat.
+ * Options of a node that reads a configuration file. If `app` is null, the node uses the app of the replicas running on
+ * this host, or `chat` if none is running.
  */
 export type ClusterFileOptions = Omit<StandaloneClusterOptions, 'allowsRemoteHosts' | 'app'> & {
   readonly app: AppName | null;

@@ -43,11 +43,11 @@ export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
   /**
-   * Whether the node has started. A dashboard that connects earlier needs no state dump, since the record of the start
-   * contains the state.
+   * Whether the node has started. A dashboard that connects before the start needs no state dump, since the start
+   * record contains the state.
    */
   #hasStarted = false;
-  /** The boot inputs that were created only to report state dumps. The node itself never processes these inputs. */
+  /** Fake `boot` inputs that only carry a state dump to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
   /**
    * The boot input of the state dump that the current dashboard waits for. Reports of steps begin as soon as the worker
@@ -219,8 +219,8 @@ export class DashboardLink {
   /** The records for the hub; null until a hub has accepted this node. */
   #outbox: RecordOutbox | null = null;
   /**
-   * Discovery files that cannot be used. The key is the path, and the value is the stamp of the file when it was read.
-   * A file is ignored until its stamp changes.
+   * Unusable discovery files: maps each path to the file's `discoveryFileStamp` when it was read. The file is ignored
+   * until that stamp changes, as it does on every write.
    */
   readonly #rejectedFiles = new Map<string, string>();
   #timer: NodeJS.Timeout | null = null;

@@ -47,8 +47,8 @@ export function recordRunningApp(places: ReplicaAddresses, app: AppName): () => 
 }
 
 /**
- * Returns the cluster with the app of the replicas that run on this host. If no replica runs here, the app stays the
- * same.
+ * Returns `cluster` with its app set to the one that the replicas on this host run. If none is running, the app is
+ * unchanged.
  */
 export function withRunningApp<Cluster extends ReplicaAddresses & { readonly logSettings: LogSettings }>(
   cluster: Cluster,

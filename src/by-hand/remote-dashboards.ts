@@ -140,8 +140,8 @@ export class RemoteDashboards {
     if (known !== null && known.url !== discoveryRecord.url) return;
     this.#discoveryRecord = discoveryRecord;
     this.#heardAtMs = performance.now();
-    // Only notices that come from the dashboard itself are forwarded. Such a notice contains no address. A notice with
-    // an address has already been forwarded by a replica.
+    // Forwards only notices that came directly from the dashboard. A replica adds `address` when it forwards a notice,
+    // so a notice with an address has been forwarded already.
     if (notice.address !== undefined) return;
     const { socket, senderIndex } = forwarding;
     const further = encodeNotice({ ...notice, address });

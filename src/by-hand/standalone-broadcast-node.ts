@@ -69,8 +69,8 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
     storage: createMemoryStorage(),
     chatFile: null,
   });
-  // Waits for the first search for a dashboard, so that a dashboard that is already open receives the record of the
-  // start.
+  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
+  // record.
   await dashboardReporting.initialDashboardSearch;
   dashboardReporting.markStarted();
   worker = runs;

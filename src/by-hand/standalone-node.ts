@@ -148,8 +148,8 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
   post = udp.send;
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
-  // Waits for the first search for a dashboard, so that a dashboard that is already open receives the record of the
-  // start.
+  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
+  // record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
   worker = node.worker;
@@ -400,10 +400,10 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: finds a second process with the same replica id on another host. Two such processes would each
-// miss a part of the replica's messages. A replica that starts on another host than the one in the file first asks the
-// host in the file whether the replica already runs there. On one host no check is needed, since the second process
-// cannot open the port.
+// Duplicate-id check: detects a second process with the same replica id on another host. Each of the two would miss
+// some of the replica's messages. If the configuration file puts a replica on host A but it is started on host B, it
+// first asks A whether it already runs there. On a single host no check is needed, since the second process cannot bind
+// the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

@@ -121,8 +121,8 @@ class StandaloneClusterSession implements StandaloneSession {
   }
 
   /**
-   * Opens the hub and creates the discovery file. If another dashboard has just created one, returns that dashboard;
-   * else null.
+   * Opens the hub, creates the discovery file and returns null. If another dashboard created the file first, returns
+   * that dashboard instead.
    */
   async startWatching(): Promise<DiscoveryRecord | null> {
     const { clockAtStartMs, startedAtMs, tokens, journal } = this.#run;

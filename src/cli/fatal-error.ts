@@ -58,9 +58,8 @@ export function exitProcess(code: number): never {
 }
 
 /**
- * Exits after all output is written, so that a slow reader of a pipe gets everything. If the output cannot be written,
- * for example to a full disk, the program exits with the code for bad input. If the reader has exited, the exit code
- * stays the same.
+ * Exits once all output is written, so that a slow reader of a pipe gets everything. If writing fails, as on a full
+ * disk, the exit code is `badInput`. If the reader has merely closed the pipe, it is still `code`.
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;

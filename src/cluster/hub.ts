@@ -101,8 +101,8 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // Disconnects viewers that have received everything, and viewers that have stopped reading. No data is lost for
-        // the first kind, since the kernel still delivers all bytes that have left this process.
+        // Disconnects a viewer if its send buffer is empty, or has not changed since the last check (it has stopped
+        // reading). With an empty buffer nothing is lost, since the kernel still delivers the bytes that it holds.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }

@@ -41,7 +41,7 @@ const listenerProgressTimeoutMs = 1_000;
 export class Journal {
   readonly #listeners = new Set<BatchListener>();
   readonly #catchingUp = new Set<Promise<void>>();
-  /** Number of past batches that listeners have received. */
+  /** Number of batches of past records delivered so far. `waitForListeners` uses it to detect progress. */
   #deliveredPastBatches = 0;
   readonly #undelivered: RecordBatch[] = [];
   #isDelivering = false;

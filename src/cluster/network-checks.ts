@@ -66,8 +66,8 @@ export async function withMulticastGroups(preset: Preset, cluster: string): Prom
 }
 
 /**
- * Returns a multicast address for the run. 239.255.0.0/16 is reserved for local use. The other digits come from the
- * cluster id.
+ * Returns a multicast address for the run, in 239.255.0.0/16, which is reserved for local use. The last two bytes are
+ * derived from the cluster id.
  */
 function multicastAddressOf(cluster: string, index: number): string {
   const high = Number.parseInt(cluster.slice(0, 2), 16);

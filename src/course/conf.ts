@@ -58,7 +58,7 @@ export type ProgramConventions = {
 
 type ScriptNames = { readonly [Name in GroupName]: string };
 
-/** Returns the conventions for editions with scripts. `conf` is the text of the author's own file. */
+/** Returns the conventions of course editions with shell scripts. `conf` is the text of the submission's paxos.conf. */
 export const shellScriptConventions = (scripts: ScriptNames, conf: string): ProgramConventions => ({
   startCommand: (role, id, path) => [`./${scripts[role]}`, String(id), path],
   programNameOf: (role) => scripts[role],
@@ -73,7 +73,8 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns the conventions for the edition of 2025. `conf` is the configuration that its harness wrote last, or null.
+ * Returns the conventions of the course's 2025 edition. `conf` is the configuration file that its harness last wrote,
+ * or null.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;

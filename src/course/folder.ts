@@ -109,7 +109,10 @@ const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false
 const windowsLineEndsText =
   'Windows line endings, which a shell reads as a part of the last word: save the file with \\n line endings';
 
-/** Finds configuration files with other names, such as config.txt, by their lines for the roles. */
+/**
+ * Finds configuration files that are not named paxos.conf, such as config.txt. A file counts if it has a line for each
+ * role.
+ */
 const findConfFiles = (folder: string): readonly string[] =>
   readdirSync(folder)
     .filter((name) => /conf|cfg/i.test(name))

@@ -6,10 +6,7 @@ import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
 import type { GroupName } from '../paxos/groups.js';
 
-/**
- * The addresses in the configuration of one program. They consist of a multicast group that no other program uses, and
- * a port for each role.
- */
+/** The addresses in one program's configuration: a multicast group for this program alone, and a port for each role. */
 export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
@@ -42,8 +39,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * Replaces the index of a role in a datagram for a single process. The relay sends such a datagram to the address from
- * which the process sent last.
+ * The `roleIndex` of a datagram that is addressed to one process, not to a role. The relay sends it to the address from
+ * which that process last sent.
  */
 export const directDatagramRoleIndex = 255;
 
@@ -96,7 +93,9 @@ export function readFrames(
 
 const textBytesMax = 1_000;
 
-/** Returns the content of a datagram for display. Text stays as it is, and all other bytes appear as \x00. */
+/**
+ * Formats a datagram for display. Text is shown as it is. In binary data, unprintable bytes become escapes like \x00.
+ */
 export function datagramText(bytes: Buffer): string {
   const head = bytes.subarray(0, textBytesMax);
   const rest = bytes.length > head.length ? `... (${bytes.length} bytes)` : '';

@@ -42,7 +42,7 @@ export type CoursePlan = {
   /** Whether the user may submit further values. An extra client submits each of them. */
   readonly acceptsMoreValues: boolean;
   readonly rules: readonly FaultRule[];
-  /** Probability that a datagram is lost for all of its receivers, as in the harness. */
+  /** Probability that a multicast datagram is lost for all its receivers at once, as in the course's harness. */
   readonly sharedLossRatio: number;
   readonly nemesis: readonly NemesisName[];
   readonly nemesisIntervalMs: number;

@@ -23,8 +23,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 type RelayedProgram = ProgramAddress & {
   /**
-   * The socket with which the relay represents this program to the other programs. The relay sends this program's
-   * datagrams from the socket, and receives the answers on it.
+   * The socket that stands in for this program. The relay sends this program's datagrams to the other programs from it,
+   * and receives their replies on it.
    */
   readonly proxySocket: Socket;
   /**

@@ -259,13 +259,13 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // A program that is itself a node of paxos-tui identifies its cluster by the name of the run. The groups cannot
-      // identify the cluster, since each program has different groups here.
+      // If the program is paxos-tui's own implementation, it derives its cluster id from this run name. It cannot use
+      // the multicast groups as usual, since here each program is given different ones.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
     if (role === 'clients') {
-      this.#recordUp(node); // Clients need not listen.
+      this.#recordUp(node); // A client counts as up at once, since it might never listen on a port.
       await this.#writeValues(node, program, values);
       return null;
     }
@@ -551,8 +551,8 @@ const externalTrafficText =
   'with --may-leave';
 
 /**
- * Returns a multicast address and ports that only this program uses, since some programs receive everything that is
- * sent to a port.
+ * Returns a multicast address and ports for this program alone. A separate address is not enough, since some programs
+ * receive everything sent to their port.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
   // The ports depend on the seed, so that two runs in this machine's network rarely use the same ones.

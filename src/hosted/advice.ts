@@ -7,8 +7,8 @@ import { truncateText } from './program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words.js';
 
 /**
- * Whether the current faults can explain why a request was not answered. Loss and delays on all links alike do not
- * count, since a program has to cope with them.
+ * Whether the current faults can explain an unanswered request. Partial loss and delays that apply to all links equally
+ * do not count, since a program must cope with them.
  */
 export function mayFaultsBlockRequests(
   { rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>,

@@ -69,7 +69,8 @@ export class ClientLoad {
         const free = clients.filter(({ isFree }) => isFree);
         const client = free[random.between(0, Math.max(0, free.length - 1))];
         if (client === undefined) {
-          nextMs = now + 1; // All clients wait for an answer, so the programs limit the rate.
+          // Every client is waiting for an answer, so the request rate drops to what the programs can serve.
+          nextMs = now + 1;
           break;
         }
         void this.#sendNextRequest(client);

@@ -33,7 +33,7 @@ const notRunningAnswer: MessageBody = {
   text: 'the program is not running, or has not answered init yet',
 };
 
-/** Whether the client has recorded this answer itself, since the program gave none. */
+/** Whether the client made this answer up, because the program gave none. */
 export const isSyntheticAnswer = (answer: MessageBody): boolean =>
   [timeoutAnswer, programExitedAnswer, notRunningAnswer].includes(answer);
 
@@ -84,7 +84,8 @@ export class HostedClient {
   }
 
   /**
-   * Sends a request. Resolves with the body of the answer, or with an error of the client if the program gives none.
+   * Sends a request. Resolves with the body of the answer. If the program does not answer, resolves with an error body
+   * that the client makes itself.
    */
   sendRequest(request: MessageBody, isFinal = false, target = this.target): Promise<MessageBody> {
     const sequence = this.#operations++;

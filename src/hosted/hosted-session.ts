@@ -339,8 +339,8 @@ class HostedSession {
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
     // A program receives requests of clients only after it has answered `init`. This also applies after a restart.
     if (!isRunning || (client !== undefined && !isUp)) {
-      // The message may be the second copy of a request. If the program received the first copy, the outcome of the
-      // request is unknown.
+      // The network may have duplicated this request. If the program already received the other copy, the outcome of
+      // the request is unknown.
       const wasDelivered = this.#deliveredRequests.has(envelope);
       // The client is informed only in the next turn of the event loop, since it is still in `sendRequest`.
       setImmediate(() => client?.handleProgramExit(to.node, wasDelivered));
@@ -455,7 +455,7 @@ class HostedSession {
 /** The name that paxos-tui uses as the sender of `init` and `topology`. No client has this name. */
 const hostClientName = 'c0';
 
-/** Sends a message in the name of paxos-tui. No client receives the answer. */
+/** Sends a message from paxos-tui itself, not from a client. No client receives the answer. */
 const sendFromHost = ({ name }: HostedNode, program: Program, body: MessageBody): boolean =>
   program.write(`${JSON.stringify({ src: hostClientName, dest: name, body })}\n`);
 

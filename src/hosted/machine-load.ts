@@ -83,8 +83,8 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Returns the share of processor time that other software took from the hosted programs, from 0 to 1. The idle time is
- * subtracted from the time of the other software, since the programs could have used the idle processors instead.
+ * Returns the share of processor time that other software took from the hosted programs, from 0 to 1. It is the other
+ * software's time minus the idle time: while processors were idle, the programs could have run on those.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
@@ -115,8 +115,8 @@ export function createProcessorReader(): () => ProcessorTimes | null {
     if (process.platform !== 'linux') return null;
     try {
       const [all = ''] = readFileSync('/proc/stat', 'latin1').split('\n');
-      // The fields are user, nice, system, idle, iowait, irq, softirq and steal. The time of virtual machines is
-      // already part of the first two.
+      // The fields are user, nice, system, idle, iowait, irq, softirq and steal. The guest fields that follow are
+      // skipped, since user and nice already include them.
       const ticks = all.trim().split(/\s+/).slice(1, 9).map(Number);
       const totalMs = ticks.reduce((sum, each) => sum + each, 0) * tickMs;
       const idleMs = ((ticks[3] ?? 0) + (ticks[4] ?? 0)) * tickMs;
@@ -139,8 +139,8 @@ export function readSystemProcessorTimes(): ProcessorTimes {
 }
 
 /**
- * Returns this process and all processes that it started. Also stores the sessions of the started processes in
- * `sessions`, for the next call.
+ * Returns this process and all its descendants. Also stores the descendants' Unix session ids in `sessions`, so that
+ * the next call still finds processes whose parent has exited.
  */
 function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>): readonly ProcessEntry[] {
   const self = entries.find(({ pid }) => pid === process.pid);

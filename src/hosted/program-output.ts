@@ -19,8 +19,8 @@ const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;
 
 /**
- * Patterns for the lines of stack traces, and for the text that language runtimes print below them. The error itself
- * stands above these lines.
+ * Matches the lines of stack traces, and the text that language runtimes print after them. These lines are not the
+ * error message, which is printed above them.
  */
 const stackFramePatterns: readonly RegExp[] = [
   /^\s+at\s/, // Java, Node, Rust

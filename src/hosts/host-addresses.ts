@@ -57,10 +57,11 @@ const ethernetMtu = 1_500;
 const udpHeaderBytes = 28;
 
 /**
- * Returns a function with the maximum length of datagrams to an address. `ways` contains the addresses of the
- * interfaces that lead to other hosts. Tunnels and container networks have shorter frames than Ethernet, and some drop
- * fragmented datagrams. So datagrams to other hosts must fit into the shortest frame of these interfaces. Datagrams on
- * this host are not limited.
+ * Returns a function that gives the maximum datagram size for an address. `ways` lists the addresses of the local
+ * interfaces that lead to other hosts.
+ *
+ * Datagrams to other hosts must fit the smallest MTU of these interfaces: tunnels and container networks have a smaller
+ * MTU than Ethernet, and some drop fragments. Datagrams within this host have no such limit.
  */
 export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;

@@ -64,8 +64,8 @@ type SenderState = {
 
 type VerifiedDatagram = {
   /**
-   * The start id of the sender. As long as a sender is remembered, all of its datagrams return the same buffer, so that
-   * start ids can be compared with `===`.
+   * The sender's start id. All datagrams of one sender yield the same Buffer object for as long as we remember that
+   * sender, so start ids can be compared with `===`.
    */
   readonly incarnationId: Buffer;
   /**
@@ -173,8 +173,8 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Returns the sender's start id if the datagram does nothing but ask for the receiver's start id; else null. The tag is
- * not checked, so that a node with a wrong key gets an answer, too.
+ * Returns the sender's start id if the datagram only asks for the receiver's start id; else null. The authentication
+ * tag is not checked, so that even a node with the wrong key gets an answer.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =
@@ -184,9 +184,7 @@ export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   return isQuestion ? bytes.subarray(authenticatedDataOffset, sequenceNumberOffset) : null;
 }
 
-/**
- * Computes the tag of a datagram from everything after the tag: the rest of `datagram`, and the pieces that follow it.
- */
+/** Computes a datagram's authentication tag. It covers the bytes of `datagram` after the tag field, then `further`. */
 function datagramMac(key: Uint8Array, datagram: Buffer, ...further: readonly Uint8Array[]): Uint8Array {
   datagram.copy(
     nonceBuffer,

@@ -71,7 +71,7 @@ const noticePartCount = 255;
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
-/** Limit for senders that are not replicas, since clients come and go. */
+/** Maximum number of remembered senders other than replicas. It needs a limit, since clients come and go. */
 const unknownSendersMax = 1_024;
 /**
  * Interval between lookups of a host's name. The lookups are repeated, since some names become known only when their
@@ -129,8 +129,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   timer.unref();
 
   /**
-   * Returns the index of a sender. Senders that are not replicas have the indexes after the replicas. If there are too
-   * many of these senders, the oldest one is replaced.
+   * Returns a sender's index in `peers`. The replicas come first, then all other senders. If there are too many other
+   * senders, a new one replaces the oldest.
    */
   const placeOf = ({ address, port }: ReceivedDatagram['sender']): number => {
     for (let place = 0; place < hosts.length; place++) {
@@ -178,7 +178,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const refuse = (refusal: DatagramRefusalReason): void => onDatagram({ bytes, sender, refusal });
     if (hasOtherProtocolVersion(bytes)) {
       refuse('other version');
-      // The sender is informed, so that its user also learns about the version difference.
+      // Replies with our protocol version, so that the sender can warn its user too.
       if (bytes.length > versionHeader.length) socket.send(versionHeader, sender.port, sender.address);
       return;
     }
@@ -199,8 +199,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The sender does not know this node's current start id, so the answer contains this id. A datagram that was made
-      // for an earlier start is refused.
+      // The sender does not know this node's current start id, so we send it that id. A datagram addressed to an
+      // earlier start of this node is also reported as refused.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

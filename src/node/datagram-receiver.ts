@@ -96,8 +96,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the pace changes while the message waits, the delay is computed again. The computation uses the same random
-      // numbers, so a delayed message cannot become a lost one.
+      // If the pace changes while the message waits, its delay is recomputed from the same random numbers. So a delayed
+      // message cannot turn into a lost one.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

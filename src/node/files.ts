@@ -5,8 +5,8 @@
 import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
 
 /**
- * Creates a folder, but no parent folder, since the folder of a run may be removed while a worker still starts. If the
- * worker created the run folder again, no process would remove it.
+ * Creates a folder, but not its parents. The run folder may be removed while a worker is still starting; if the worker
+ * recreated it, nothing would remove it again.
  */
 export function makeFolder(path: string): void {
   try {

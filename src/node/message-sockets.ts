@@ -1,7 +1,7 @@
 /**
- * Sockets for nodes that run in a test harness. They send each datagram inside a JSON message of the harness. The
- * datagrams are the same as on a real network, so nodes accept and refuse the same datagrams. Each JSON message has the
- * type of the message in its datagram, so that a dashboard can show this type.
+ * Sockets for nodes that run in a test harness. Each datagram is tunnelled unchanged inside one of the harness's JSON
+ * messages, so nodes accept and refuse the same datagrams as on a real network. The JSON message takes its type from
+ * the protocol message inside, so that a dashboard can show that type.
  */
 import { decodeHeader } from '../schema/datagram.js';
 import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.js';

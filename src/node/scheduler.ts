@@ -18,7 +18,7 @@ export type Clock = {
 };
 
 export type Scheduler = {
-  /** Starts a timer. `delayMs` counts at full pace. */
+  /** Starts a timer. `delayMs` is the delay at full pace; a slower pace stretches it. */
   setTimer(delayMs: number, expire: () => void): void;
   /** Delays a datagram by `delayAt(pace)`. `delayAt` is called again when the pace changes. */
   hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
@@ -173,7 +173,8 @@ function isDueBefore(wait: ScheduledWait, other: ScheduledWait | undefined): boo
   return wait.kind === 'datagram' && other.kind === 'timer';
 }
 
-// The clock of a worker's scheduler. It uses one timer of the event loop, which is set for the next wait.
+// The real clock of a worker's scheduler. It uses a single `setTimeout`, set for the earliest timer or delayed
+// datagram.
 
 export function createRealClock(): Clock {
   let alarm: NodeJS.Timeout | null = null;

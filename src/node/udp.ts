@@ -27,10 +27,7 @@ export type UdpSocket = {
   send(bytes: Uint8Array, port: number): void;
   /** Sends a datagram to a whole group. Only the sockets of an atomic broadcast have this function. */
   cast?(bytes: Uint8Array, group: MulticastGroup): void;
-  /**
-   * Returns the maximum length of a datagram that the network does not split on its way to any replica. Absent if there
-   * is no limit.
-   */
+  /** Returns the largest datagram size that reaches every replica unfragmented. Absent if there is no such limit. */
   wholeBytesMax?(): number;
   /** Reads everything that the kernel holds for the socket, and then calls `drained`. */
   drain(drained: () => void): void;
@@ -162,8 +159,8 @@ export function raiseSocketBuffers(socket: Socket): BufferSizes {
 }
 
 /**
- * Sets the largest possible size. Each size is read back, since Linux grants less without an error, while other systems
- * refuse.
+ * Sets a socket buffer to the largest size that the system allows, and returns that size. The size is read back, since
+ * Linux silently caps a request that is too large, while other systems throw.
  */
 function raiseBufferSize(set: (bytes: number) => void, get: () => number): number {
   for (const bytes of bufferSizesToTry) {

@@ -84,8 +84,8 @@ export async function runInteractiveClient(
     input.once('SIGINT', () => leave(signalExitCodes.SIGINT));
     input.once('close', () => leave(clientExitCodes.answered));
     void interruption.firstSignal.then((signal) => resolve(signalExitCodes[signal]));
-    // When the terminal is closed, reading from standard input fails. The client then exits as after SIGHUP, which may
-    // not reach this process.
+    // Reading standard input fails when the terminal is closed. The client treats this as SIGHUP, since the signal
+    // itself might not reach this process.
     process.stdin.on('error', () => resolve(signalExitCodes.SIGHUP));
     waitReminder.onTimeout(() => resolve(clientExitCodes.notInTime));
   });

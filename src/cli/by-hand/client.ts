@@ -75,8 +75,8 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
 }
 
 /**
- * Maximum length of a line. An operation must be shorter, but the error for a longer operation can still name its
- * length.
+ * Maximum length of an input line. It is above the limit for an operation, so that the error for a somewhat too long
+ * operation can state its exact length.
  */
 const lineLengthMax = 2 * operationLengthMax;
 
@@ -85,7 +85,7 @@ async function* readLines(input: AsyncIterable<Buffer>): AsyncGenerator<string, 
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const bytes of input) {
-    // If the bytes end with a carriage return, a newline may follow. So this carriage return does not end the line yet.
+    // A final "\r" does not end a line yet, since the next chunk may begin with the "\n" of a "\r\n".
     const lines = (rest + decoder.write(bytes)).split(/\r\n|\n|\r(?!$)/);
     rest = lines.pop() ?? '';
     yield* lines;

@@ -185,7 +185,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      // Addresses must be published early, since replicas search for each other before any of them is ready.
+      // Publishes the addresses of pods that are not ready, since replicas must find each other to become ready.
       spec: { clusterIP: 'None', publishNotReadyAddresses: true, selector: labels, ports: servicePorts(ports) },
     },
     {

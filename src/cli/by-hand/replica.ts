@@ -139,8 +139,8 @@ function startReplica(
 }
 
 /**
- * Creates a function that prints events. The line with the address must come first, so earlier events wait until it is
- * printed.
+ * Creates a printer that buffers its lines until `startPrinting`, so that the line with the replica's address comes
+ * first.
  */
 function createDelayedPrinter() {
   let early: string[] | null = [];
@@ -229,9 +229,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'start all replicas with the same version of paxos-tui',
     ];
   };
-  /**
-   * The ballot that this replica promised last. Null as soon as the replica knows that the owner of this ballot leads.
-   */
+  /** The ballot that this replica last promised. It is reset to null once that ballot's owner is seen to lead. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -283,8 +281,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line when the candidate has become the leader. A heartbeat or an accept with the candidate's ballot shows
-   * this.
+   * Returns the line that announces a new leader, once a heartbeat or an accept arrives with the `candidate` ballot.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -339,8 +336,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
 }
 
 /**
- * After a restart, a replica executes the commands from its disk again. Replaces the lines about these commands by a
- * summary.
+ * Replaces the output lines about replayed commands with a summary. After a restart, a replica executes the commands on
+ * its disk again, and each would otherwise be printed.
  */
 function summarizeRecovery(effects: readonly Effect[], lines: readonly string[]): string[] {
   const last = effects.findLast((effect) => effect.type === 'applied' || effect.type === 'snapshot');

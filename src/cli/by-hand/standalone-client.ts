@@ -48,7 +48,7 @@ export type StandaloneClient = {
   readonly chatName: string | null;
   /** Handles a line that the user typed. */
   submitLine(line: string): void;
-  /** Sends an operation that the program itself needs. */
+  /** Sends an operation that the user did not type, such as a poll for chat messages. */
   submitInBackground(operation: string): void;
   /** Ends the session, so that replicas forget it, and stops the node. */
   close(): Promise<void>;
@@ -91,7 +91,7 @@ export async function openClient(
   };
 }
 
-/** Returns the name for the chat. Without --name, it is the client's id or the login name. */
+/** Returns the user's name in the chat: --name, else "client ID" if an id was given, else the login name. */
 function chatNameOf({ name, id }: ClientOptions): string {
   if (name !== undefined) return name;
   if (id !== undefined) return `client ${id}`;
@@ -179,7 +179,7 @@ export type ClientRequestLog = {
   oldestWaitMs(): number;
   /** Whether replicas remember a session of this client. */
   readonly hasSession: boolean;
-  /** Whether a request of the program itself has no answer yet. */
+  /** Whether a background request is still unanswered. */
   readonly hasBackgroundRequest: boolean;
   /** Resolves when no request is waiting. */
   whenIdle(): Promise<void>;
@@ -273,8 +273,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that recognises the operations of a load. While a load runs, an operation belongs to the load unless
- * the user has typed it.
+ * Creates a filter that recognises the operations of a generated workload. While a workload runs, every operation that
+ * the user did not type belongs to it.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

@@ -23,8 +23,8 @@ export type CourseOptions = {
   /** Seed of the random numbers. Null: random. */
   readonly seed: number | null;
   /**
-   * The name that distinguishes this run from other runs on the same network. Null: the multicast groups distinguish
-   * the runs.
+   * A name that tells this run apart from others on the same network. If null, runs are told apart by their multicast
+   * groups.
    */
   readonly runName: string | null;
   /** The file to which a learner writes its values. Null: standard output. */
@@ -39,8 +39,8 @@ type CourseArgumentsResult =
 
 type CourseFlag = {
   /**
-   * The environment variable that sets this option for all processes of a run. Null if the processes must have
-   * different values.
+   * The environment variable that sets this option for all processes of a run. Null if each process needs its own
+   * value.
    */
   readonly environmentVariable: string | null;
   readonly placeholder: string;

@@ -213,7 +213,9 @@ const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = 
 
 type ExpectedReply = { readonly replyTypes: readonly Message['type'][]; readonly noReplyText: string };
 
-/** Returns a function that reports a request if it was resent for a long time without an answer. */
+/**
+ * Returns a function that watches a node's steps, and returns a warning if a resent request stays unanswered too long.
+ */
 function createReplyWatcher(): (step: StepRecord) => string | null {
   const askedAtMs = new Map<ExpectedReply, number>();
   return ({ input, effects, atMs }) => {

@@ -33,7 +33,7 @@ export async function openDashboard(
 export const showHome = (search: string, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ search }, null, options, installation);
 
-/** Opens the item behind an entry of the home screen. */
+/** Opens the target of a home screen entry. */
 export const showTarget = (to: HomeTarget, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ to }, null, options, installation);
 

@@ -54,7 +54,7 @@ export function startSimulation(preset: Preset, options: Pick<RunOptions, 'recor
 function saveTrace(session: Session, file: string): string | null {
   const kept: TraceRecord[] = [];
   session.subscribe((records) => kept.push(...records))();
-  // Records beyond the limit are left out. The program that opens the recording reports that its end is missing.
+  // Drops the records beyond the limit. When the recording is opened, its end is reported as missing.
   kept.splice(traceRecordsMax);
   return writeRecording(file, kept);
 }

@@ -246,7 +246,7 @@ type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime 
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;
 
-/** Returns the attempt that counts, or null if there was none. */
+/** Returns the attempt that decides the test, or null if no attempt ran. */
 export async function runWithRetries({
   runAttempt,
   isConclusiveCause,

@@ -29,7 +29,7 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** Whether a busy machine is the only reason for tests that were not passed. */
+/** Whether every test either passed or could not be judged because the machine was too busy. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

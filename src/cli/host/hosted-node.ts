@@ -41,8 +41,8 @@ export type HostedNodeOptions = {
 type HarnessMessage = { readonly src: string; readonly dest: string; readonly body: MessageBody };
 
 /**
- * The lowest port number of a client, which is above the ports of all replicas. These numbers only name the receivers
- * of messages, and no real port is opened.
+ * Clients get port numbers from here up, above those of all replicas. The numbers only identify receivers; no real port
+ * is opened.
  */
 const firstVirtualClientPort = 100_000;
 

@@ -37,8 +37,8 @@ function figureOf(step: LectureStep, previous: LectureStep | undefined): Diagram
 }
 
 /**
- * Removes repeated messages, messages that do not belong to the protocol, and messages with an unknown fate. Then
- * removes all moments and lifelines on which nothing is left.
+ * Removes resent and duplicated messages, messages outside the protocol's phases, and messages never seen to arrive or
+ * be lost. Then removes the diagram's moments and lifelines that are left empty.
  */
 function withoutResends(diagram: Diagram): Diagram {
   const sent = new Set<string>();

@@ -96,8 +96,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the run that answers a question, shortly before the decisive moment. In a run with `withoutRule`, the nodes
- * lack one rule of Paxos.
+ * Opens the run that answers a question, shortly before its decisive moment. If `withoutRule` is above 0, the nodes
+ * skip the question's Paxos rule with that number.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,

@@ -72,7 +72,7 @@ function printPlayedScenario(playground: Playground, closing: readonly string[])
   return state.verdict.state === 'violated' ? exitCodes.propertyViolated : exitCodes.success;
 }
 
-/** Prints the commands of a log or a broadcast with their answers. Returns the exit code. */
+/** Prints a scenario for a replicated log or a broadcast: each command with its output. Returns the exit code. */
 function printReplay(text: string): number {
   process.stdout.write(text.split('\n').map(printable).join('\n'));
   return exitCodes.success;

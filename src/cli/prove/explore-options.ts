@@ -29,8 +29,8 @@ export type ExploreOptions = {
 };
 
 /**
- * Bugs that no exploration can show. The first one is in the node runner, which is not explored. The second one has an
- * effect only if a disk was wiped, which an exploration never does.
+ * Bugs that no exploration can show. `answers-before-sync` is in the node runner, which is not explored.
+ * `wiped-disk-votes` needs a wiped disk, and an exploration never wipes one.
  */
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 

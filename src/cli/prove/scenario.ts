@@ -57,7 +57,7 @@ async function playScenario(
   if (options.write === true) return writeAnswers(file, read.text, text, changesText(unanswered, differences.length));
   for (const difference of differences) printDifference(name, difference);
   printNotice(`${name}: ${summaryOf(blocks.length, unanswered, differences.length)}`);
-  // A wrong answer has the same exit code as a violated property.
+  // Output that differs from the file gives the same exit code as a violated property.
   return differences.length > 0 ? exitCodes.propertyViolated : exitCodes.success;
 }
 

@@ -110,10 +110,7 @@ export function missingSeeds({
     .filter((gap) => gap.first <= gap.last);
 }
 
-/**
- * Exit codes, the most serious one first. They stand for a violation, a bug of the simulator, a missed decision and an
- * unknown verdict.
- */
+/** Exit codes, most serious first: a violation, a simulator bug, no decision in time, an unknown verdict. */
 const exitCodesBySeverity = [
   exitCodes.propertyViolated,
   exitCodes.fatalError,
@@ -154,8 +151,7 @@ function parseJson(text: string): unknown {
 const reportStartPattern = /^\s*\{\s*"format":\s*"paxos-tui seeds/;
 
 /**
- * Returns the error for a truncated report. This program never writes only a part of a report, so the file was damaged
- * afterwards.
+ * Returns the error for a truncated report file. Report files are written atomically, so this one was damaged later.
  */
 const truncatedReportText = (file: string, text: string): string =>
   `${file}: ${text.trim() === '' ? 'the file is empty' : 'the end of the report is missing'}; ` +

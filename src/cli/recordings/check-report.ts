@@ -67,8 +67,8 @@ export type ReplayFinding = {
 const decreesShownMax = 8;
 
 /**
- * Whether the steps differ although the same version of the core wrote them. Then the recording was edited, or the core
- * is not deterministic.
+ * Whether the replay differs from the recording even though the same version of the core produced both. If so, the
+ * recording was edited, or the core is not deterministic.
  */
 export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
   core?.isSame === true && core.difference !== null;

@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked at once. A worker also sends this many records at once. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records that are held back after the stop requests of a shutdown. If more records follow, the run
- * has continued, so they are printed.
+ * Maximum number of records to hold back after a series of stop requests. If more follow, the series was not the final
+ * shutdown, so they are printed.
  */
 const heldRecordsMax = 20_000;
 /** If more bytes than this wait for a slow reader, reading the file pauses. */
@@ -71,9 +71,9 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Distinguishes nodes that stop because the run ends from nodes that a user stopped. At the end of a run, the
- * supervisor sends a series of stop requests. A user can cause such a series, too. So the records after a series are
- * held back until the recording ends or another series begins.
+ * Tells the final shutdown of a run apart from nodes that a user stopped. Both appear as a series of stop requests, and
+ * the shutdown is the series with which the recording ends. So records are held back from the start of each series,
+ * until the recording ends or another series begins.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
@@ -90,7 +90,7 @@ class TeardownDetector {
   add(record: TraceRecord): void {
     if (record.node === null) {
       const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // A series of stop requests begins. No other record of the supervisor comes between two requests of one series.
+      // A new series of stop requests begins. A series ends at the first supervisor record that is not a stop request.
       if (isEnding && !this.#wasEnding) {
         this.#release();
         this.#held = [];
@@ -103,7 +103,7 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // The run ended with the last series only if the records after this series were held back until now.
+    // The last series was the shutdown only if the recording is complete and the series is still held back.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }
