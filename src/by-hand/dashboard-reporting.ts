@@ -86,7 +86,7 @@ export class DashboardReporting {
   }
 
   /**
-   * Whether steps are reported. This is already true while a state dump is pending, since all steps after the dump are
+   * Whether steps are being reported. Also true while a state dump is pending, since every step after the dump will be
    * reported.
    */
   isReporting(): boolean {
@@ -99,7 +99,7 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // Ignore a state dump for an earlier dashboard, since the current dashboard needs a dump of its own.
+    // Reporting begins only with the dump made for the current dashboard, not with one left from an earlier dashboard.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

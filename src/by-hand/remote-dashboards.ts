@@ -69,8 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * Interval at which a new dashboard asks the replicas for an existing one. The dashboard has to ask more than once,
- * since a replica informs only senders from which it has received something recently.
+ * How often a new dashboard asks the replicas whether the cluster already has one. It must keep asking, since a replica
+ * forwards dashboard notices only to peers that recently sent it something.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
@@ -120,8 +120,8 @@ export class RemoteDashboards {
   }
 
   /**
-   * Returns the dashboard to which this node reports. Returns null if this dashboard no longer sends notices. Only then
-   * does the node accept the notice of another dashboard.
+   * Returns the dashboard to which this node reports, or null once it has stopped sending notices. The node ignores
+   * other dashboards until then.
    */
   findActiveDashboard(): DiscoveryRecord | null {
     return performance.now() - this.#heardAtMs < noticeLifetimeMs ? this.#discoveryRecord : null;

@@ -39,8 +39,8 @@ export function clusterIdOfGroups({ groups }: MulticastSettings): string {
 }
 
 /**
- * Returns the id of a cluster that is identified by the name of its run. The nodes of such a cluster have different
- * groups, which a relay connects. So the groups cannot identify the cluster.
+ * Derives a cluster id from the name of a run. This is for nodes behind a relay: each has different multicast groups,
+ * so the groups cannot identify the cluster.
  */
 export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
 

@@ -151,7 +151,8 @@ export class StandaloneNodes implements RequestReceivers {
     void link.closedNormally.then((hasSaidGoodbye) => {
       if (this.#reportingNodes.get(node)?.link === link) this.#removeNode(node, hasSaidGoodbye ? 'left' : 'lost');
     });
-    // The node may report as soon as it receives its first frame, so this record must come before that frame.
+    // Records the connection before sending the node its first frame, since the node may start reporting right after
+    // that frame.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
     // Restarts are counted only for nodes with a fixed id. A client of a replicated log picks a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);

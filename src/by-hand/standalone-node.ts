@@ -31,7 +31,7 @@ import { randomBytes } from '../node/files.js';
 /** The UDP port of each replica, in the order of the replicas' ids. */
 type ReplicaPorts = readonly { readonly node: NodeId; readonly port: number }[];
 
-/** The state machine was created with the configuration that `standaloneLayout` returns. */
+/** The node's state machine must have been created with the configuration from `standaloneLayout`. */
 export type StandaloneNodeOptions = StandaloneOptions & {
   readonly logSettings: LogSettings;
   readonly ports: ReplicaPorts;
@@ -219,8 +219,8 @@ async function openHostSocket(
 }
 
 /**
- * Explains why this replica cannot run here: the address of its id in the file belongs to another host. Usually the
- * user has copied the command for that host, so the text suggests the id of this host.
+ * Explains that the configuration file puts this replica id on another host. The user has usually copied that host's
+ * command line, so the text suggests the id that belongs to this host.
  */
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
@@ -324,15 +324,15 @@ function createPeerTracker(
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender is a client with another configuration. This greeting shows the client that the configurations
-        // differ, so that it can tell the user. Without an answer the client would wait forever.
+        // If the sender is a client, replies with a greeting. From it the client sees that the configurations differ
+        // and can tell its user. Without a reply, it would wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }
       if (to !== node) return;
       if (replicas.has(from)) {
-        // A datagram with a peer index was made with the cluster's key. So the replica has moved to this address,
-        // whatever the file says.
+        // Only a datagram authenticated with the cluster's key has a `peerIndex`. If one comes from a new address, the
+        // replica has moved there, whatever the configuration file says.
         if (peerIndex === undefined || replicas.get(from)?.port === port) return;
         moves.recordAddress(from, `${sender.address}:${sender.port}`);
         replicas.set(from, peerOf(from, port));
@@ -351,8 +351,8 @@ function createPeerTracker(
 }
 
 /**
- * Warns if a replica runs on two hosts. After a move to another host, all datagrams come from the new address. If the
- * address of the datagrams alternates, two processes use the same id.
+ * Warns if one replica id runs on two hosts. A replica that has moved changes its address once. If the address keeps
+ * changing back and forth, two processes use the same id.
  */
 function createDuplicateReplicaCheck(note: (sentence: string) => void) {
   const latest = new Map<NodeId, { readonly addresses: readonly string[]; readonly atMs: number }>();
@@ -461,6 +461,6 @@ function parseMessage(bytes: Uint8Array): DuplicateIdMessage | null {
       ? (said as DuplicateIdMessage)
       : null;
   } catch {
-    return null; // The notice is not JSON, so it is a question about dashboards.
+    return null; // Not JSON, so it is a notice about dashboards, not part of the duplicate-id check.
   }
 }

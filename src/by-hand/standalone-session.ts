@@ -159,8 +159,7 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}: it does not have the key`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // Only on Linux do different hosts have clocks with different names. So on other systems, the notice contains no
-    // clock.
+    // The notice names our clock only on Linux. On other systems, the clock's name does not tell hosts apart.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());
@@ -190,8 +189,8 @@ class StandaloneClusterSession implements StandaloneSession {
   }
 
   /**
-   * Stores the start count of a node for its next start. If that fails, the user is told, since the next start would
-   * get the same number.
+   * Stores how often a node has started, so that its next start gets a new incarnation number. Warns the user if this
+   * fails, since the next start would then reuse the number.
    */
   #recordNodeStart(node: NodeId, incarnation: number): void {
     try {

@@ -1,6 +1,6 @@
 /** The exit codes of the program. docs/commands.md explains them in a table. */
 export const exitCodes = {
-  /** The expectation of the preset held. Some presets expect that nothing is decided. */
+  /** The run went as its preset expects. For some presets, that means that nothing was decided. */
   success: 0,
   propertyViolated: 1,
   badInput: 2,

@@ -11,8 +11,8 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // Stores the first error of standard output, since the stream does not keep it. If a run is open, it has a listener
-  // of its own, which shuts the run down and exits. Otherwise the program exits here.
+  // Stores the first error of standard output, since the stream does not keep it. An open run adds its own error
+  // listener, which shuts the run down and exits. If ours is the only listener, we exit here.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     stdoutError ??= error;
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);

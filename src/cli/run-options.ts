@@ -48,9 +48,9 @@ export type SimOptions = {
   /** Report files whose results are added up. */
   readonly merge?: readonly string[];
   readonly swarm?: true;
-  /** Whether to run a random walk instead of random faults. */
+  /** Whether to run a random walk (random steps, without a clock) instead of a timed run with random faults. */
   readonly strokes?: true;
-  /** Whether to use a smaller copy of the preset of a log. */
+  /** Whether to simulate a scaled-down version of the preset. Only for a replicated log. */
   readonly small?: true;
   readonly keepGoing?: true;
   readonly cores?: number;

@@ -9,7 +9,7 @@ export type OrphanGuard = {
   readonly pid: number;
   addProcess(pid: number): void;
   removeProcess(pid: number): void;
-  /** Adds the process group with this leader, since a program may have started other processes. */
+  /** Adds a whole process group, given the pid of its leader, since a program may have started child processes. */
   addGroup(leader: number): void;
   removeGroup(leader: number): void;
   /** Adds all processes whose environment contains this text, in any process group. This works only on Linux. */

@@ -106,7 +106,7 @@ export class WebSocketHub {
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }
-      this.#server.closeAllConnections(); // Connections that never said whether they are workers or viewers.
+      this.#server.closeAllConnections(); // Connections that never identified as a worker or a viewer.
     }, closeTimeoutMs);
     await closed;
     clearInterval(timer);

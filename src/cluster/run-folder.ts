@@ -42,8 +42,8 @@ export type RunFolder = {
  * The name of a run folder: the process id, the id of the running kernel and a random part. The process id is only for
  * the user, since processes in different containers may have the same id.
  *
- * Names of version 0.1.0 have no kernel id. Version 0.1.0 removes each folder whose process it cannot see. It does not
- * recognise names with a kernel id, and so leaves these folders alone.
+ * Folders of version 0.1.0 have no kernel id in their names. That version removes any run folder whose process it
+ * cannot see, but it does not recognise the newer names, so it leaves our folders alone.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -64,8 +64,8 @@ export function planRunFolder(): RunFolder {
   try {
     mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 });
   } catch (error) {
-    // This sentence replaces the system's error, which would mislead. For a read-only file system, the system says that
-    // the folder does not exist.
+    // Replaces the system's error, which can mislead: on a read-only file system it says that the folder does not
+    // exist.
     throw new Error(`the temporary folder ${tmpdir()} cannot be written: set TMPDIR to another one`, { cause: error });
   }
   assertOwnedByUser(runtimeFolder);

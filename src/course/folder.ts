@@ -137,8 +137,9 @@ function readConf(folder: string, config: string | null): ConfResult {
 }
 
 /**
- * Copies a submission, so that its programs cannot change the original. A link to a file or folder within the
- * submission leads to the copy. A linked file from outside is copied, too. A link to a folder outside stays as it is.
+ * Copies a submission, so that its programs cannot change the original. A symbolic link within the submission is
+ * redirected into the copy. A link to an outside file is replaced by a copy of that file. A link to an outside folder
+ * keeps its target.
  */
 export function copyFolder(folder: string, destination: string): void {
   const root = realpathSync(folder);

@@ -31,7 +31,8 @@ export type RelayEvent =
   /** The node's process now listens to its group. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay cannot share the port of this process. So the datagrams that the process sends to its own role are lost.
+   * The relay could not bind the port that this process listens on. So datagrams that the process sends to its own role
+   * (one proposer to the proposers, say) are lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** The system dropped datagrams, since the process did not read them in time. */

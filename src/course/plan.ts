@@ -39,7 +39,7 @@ export type CoursePlan = {
   /** Whether each learned value extends the time limit. */
   readonly extendsTimeLimit: boolean;
   readonly plannedKills: readonly PlannedKill[];
-  /** Whether the user may submit further values. An extra client submits each of them. */
+  /** Whether the user may type more values during the run. An extra client is started for each. */
   readonly acceptsMoreValues: boolean;
   readonly rules: readonly FaultRule[];
   /** Probability that a multicast datagram is lost for all its receivers at once, as in the course's harness. */

@@ -64,8 +64,8 @@ const proxyPorts = new Set<number>();
 let isCapacityCheckScheduled = false;
 
 /**
- * Sockets that share a port with a program. A Perl script has opened them, since Node.js 20 supports only one of the
- * two ways to share a port (see relay.ts).
+ * Sockets that share a port with a program, inherited from a Perl script. Programs share ports with SO_REUSEADDR or
+ * SO_REUSEPORT, and Node.js 20 can set only the first (see relay.ts).
  */
 const inheritedSockets = new Map(
   process.argv.slice(2).map((word): [string, number] => {
@@ -101,14 +101,14 @@ async function openSockets(addresses: readonly ProgramAddress[]): Promise<void> 
 async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise<Socket> {
   const fd = name === program.own ? inheritedSockets.get(relayAddressOf(program)) : undefined;
   const socket = await bindSocket(fd === undefined ? { address: program.group, port: program.ports[name] } : { fd });
-  // The relay names no interface, and most of the programs do not either. So the system chooses the same interface for
-  // all of them.
+  // Joins on the default interface. Most programs specify no interface either, so the system picks the same one for
+  // them and for the relay.
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
     if (proxyPorts.has(port)) return; // The relay itself has sent this datagram.
-    // The sender is usually the program itself, since only this program uses the group. But another program may have
-    // learned the address from a message. The port of the datagram then shows which program is the sender.
+    // The sender is usually the program that owns this group. But another program may have learned the address from a
+    // message, so the source port is checked first.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -226,7 +226,7 @@ async function handleProgramListening(program: RelayedProgram): Promise<void> {
 function bindSocket(
   at: { readonly port: number; readonly address?: string } | { readonly fd: number },
 ): Promise<Socket> {
-  // A port that the system chooses must not be shared.
+  // Port 0 asks the system for a free port, which must not be shared.
   const isShared = !('port' in at) || at.port !== 0;
   const sharing = isShared ? portSharingOptions(process.platform) : {};
   const options: SocketOptions = { type: 'udp4', ...sharing };
@@ -284,14 +284,14 @@ void isMulticastLocal().then((answer) => sendEvent({ type: 'ready', isLocal: ans
 type UdpListener = {
   readonly port: number;
   readonly inode: string;
-  /** Memory of the datagrams that wait to be read. */
+  /** Bytes of socket buffer used by unread datagrams. */
   readonly waitingBytes: number;
   readonly droppedDatagramCount: number;
 };
 
 /**
- * Options for a socket that shares its port with those of the programs. Linux has two ways to share a port, and a
- * program may use either. Node.js supports `reusePort` from version 22.12 on. macOS refuses `reusePort` for such
+ * Options for a socket that shares its port with the programs' sockets. On Linux a program may use SO_REUSEADDR or
+ * SO_REUSEPORT, so both are set. Node.js supports `reusePort` from version 22.12 on, and macOS refuses it for these
  * sockets.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });

@@ -68,7 +68,7 @@ type CourseOptions = HostedRunOptions & { readonly relayPath: string };
  * same time.
  */
 const listenTimeoutMs = 20_000;
-/** Time to wait after all values are learned. A duplicate value would be printed within this time. */
+/** Time to keep running after all values are learned, to catch a learner that prints a value twice. */
 const duplicateValueWaitMs = 500;
 const pollIntervalMs = 50;
 const silenceCheckIntervalMs = 10_000;
@@ -168,8 +168,8 @@ class CourseSession {
   }
 
   /**
-   * Ends the programs. After a finished run the programs get SIGTERM, as from the harness. Child processes that survive
-   * the signal can then be reported.
+   * Ends the programs. After a finished run they get SIGTERM, as in the course's harness, so that child processes that
+   * survive it can be reported. Otherwise they are killed.
    */
   async #close(): Promise<void> {
     const { pkillPattern } = this.plan.conventions;
@@ -180,7 +180,7 @@ class CourseSession {
     } else await this.#programs.close('kill', (program) => program.kill());
   }
 
-  /** Starts the relay. It also copies the folder, since the programs write into it. */
+  /** Starts the relay, and copies the submission's folder, since the programs write into it. */
   async #openRelay(): Promise<StartFailure | null> {
     const failed = (reason: string): StartFailure => ({ reason, problem: 'ended' });
     const isOpen = new Promise<string | null>((resolve) => {
@@ -365,7 +365,7 @@ class CourseSession {
       const effects = batch.map(
         (operation): Effect => ({ type: 'invoke', session: 0, sequence: client.submittedValueCount++, operation }),
       );
-      // The record comes first, since it must be older than the records of all steps that the values cause.
+      // Records the submission before writing the values, so that it precedes every step that they cause.
       this.#run.traceReporter.reportStep(client, { type: 'act' }, effects, null);
       program.write(batch.map((value) => `${textOfBytes(value)}\n`).join(''));
       if (valuesPerSecond !== null) await this.#run.sleep(1_000 / Math.min(valuesPerSecond, 100));
@@ -374,7 +374,10 @@ class CourseSession {
     this.#clientsWithInput = Math.max(0, this.#clientsWithInput - 1);
   }
 
-  /** Starts an extra client for the value, since a client may read all of its input before it sends anything. */
+  /**
+   * Starts an extra client for a typed value. A running client cannot be used, since it may read its input to the end
+   * before it sends anything.
+   */
   #submitTypedValue(value: string): Promise<SessionAnswer> | SessionAnswer {
     const id = manualClientId(this.plan);
     const client = id === null ? undefined : this.#programs.find(id);

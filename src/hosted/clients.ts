@@ -41,8 +41,8 @@ type HostedClientOptions = {
   readonly traceReporter: TraceReporter;
   readonly send: (hostedEnvelope: HostedEnvelope) => void;
   /**
-   * Called when a request times out. `isBehind` means that the program had answered the previous request only after it
-   * had received this request.
+   * Called when a request times out. `isBehind` means that the program lags one request behind: it answered the
+   * previous request only after receiving this one.
    */
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */
@@ -59,8 +59,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * Id of the latest request that timed out; 0 if the program received other messages during the wait. If the answer to
-   * this request arrives only during the next request, the program answers one request too late.
+   * Id of the last request that timed out; 0 if the program had other traffic while it waited. If its answer arrives
+   * while the next request is pending, the program lags one request behind.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -152,8 +152,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs print an answer only when their next message arrives. This can be noticed only if no other message
-    // arrived during the wait.
+    // Some programs print an answer only when their next message arrives. We can detect this only if the program sent
+    // and received nothing else while this request waited.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

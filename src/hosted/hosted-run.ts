@@ -21,7 +21,7 @@ export type HostedRunOptions = {
   readonly readProcessorTimes?: () => ProcessorTimes | null;
 };
 
-/** Interval between checks whether a late program is still starting. There are at most `slowStartPollsMax` checks. */
+/** How often to check whether a slow program is still starting up, at most `slowStartPollsMax` times. */
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**

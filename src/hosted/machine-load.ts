@@ -14,7 +14,7 @@ export type ProcessorTimes = {
   readonly ownProcessesMs: number;
 };
 
-/** Share of the processor time from which on other software counts as keeping the machine busy. */
+/** Other software counts as keeping the machine busy if it takes at least this share of the processor time. */
 const busyProcessorShareMin = 0.5;
 /** Minimum speed of the clock, so that no timeout takes more than twice as long. */
 const clockSpeedMin = 0.5;
@@ -108,7 +108,8 @@ type ProcessEntry = {
 /** Returns a function that reads the times from /proc. On systems other than Linux that function returns null. */
 export function createProcessorReader(): () => ProcessorTimes | null {
   /**
-   * Sessions of the processes that this program started. A process stays in its session after its parent has exited.
+   * Unix session ids of the processes that this program started. They identify a process even after its parent has
+   * exited.
    */
   const sessions = new Set<number>();
   return () => {
@@ -156,7 +157,7 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // The session of this process is left out, since other software in the same terminal belongs to the same session.
+  // Skips our own Unix session, since other software started from the same terminal shares it.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

@@ -71,8 +71,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // `bursts` contains indexes into the rules for messages between programs. Messages from and to clients have a
-    // shorter list of rules, so they get no bursts.
+    // `bursts` refers to rules by their index in the list for messages between programs. Client messages use a shorter
+    // list, for which these indexes would be wrong, so they get no loss bursts.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

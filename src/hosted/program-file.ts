@@ -82,7 +82,7 @@ function readFileHead(file: string): string | null {
     const head = Buffer.alloc(fileHeadBytes);
     return head.toString('latin1', 0, readSync(handle, head, 0, fileHeadBytes, 0));
   } catch {
-    return null; // The mistake is unknown until the program is started.
+    return null; // The file is unreadable. Any problem will show when the program is started.
   } finally {
     if (handle !== null) closeSync(handle);
   }

@@ -98,7 +98,7 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Older values are dropped, so a reader that is further behind continues at the oldest kept value.
+      // Only the newest values are kept. A reader that lags behind all of them skips ahead to the oldest kept value.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

@@ -1,6 +1,6 @@
 /**
- * Writes the trace records of hosted programs, their clients and services. The nodes of paxos-tui report such records
- * themselves.
+ * Writes trace records on behalf of hosted programs, their clients and the services. (paxos-tui's own nodes report
+ * their records themselves.)
  */
 import type { Journal } from '../cluster/journal.js';
 import type { NodeId } from '../paxos/ballot.js';

@@ -82,8 +82,8 @@ export function createWorkload(
 }
 
 /**
- * Number of keys in use at the same time, and of operations on each. Both numbers are low enough that the checker can
- * find an order for the operations.
+ * Number of keys in use at once, and number of operations per key. Both are kept low, so that the checker can find a
+ * linearization.
  */
 const activeKeyCount = 3;
 const operationsPerKey = 60;
@@ -178,7 +178,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** Number of recently replaced keys that are read again at the end. */
+/** At the end of the run, this many of the most recently retired keys are read again. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

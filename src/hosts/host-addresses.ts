@@ -76,7 +76,7 @@ function interfaceMtu(address: string): number {
   try {
     return Number(readFileSync(`/sys/class/net/${name}/mtu`, 'utf8')) || ethernetMtu;
   } catch {
-    return ethernetMtu; // Other systems store the frame length elsewhere.
+    return ethernetMtu; // Only Linux has /sys/class/net.
   }
 }
 

@@ -6,15 +6,14 @@
  * sender 16, number of the datagram 6, start id of the receiver 16, index of the part 1, number of parts 1, and the
  * content. The tag covers everything after it.
  *
- * - Two texts with the same Poly1305 key would reveal this key. ChaCha20 derives it from a key and a nonce, so the same
- *   key and nonce must never occur twice. At each start, a process creates a start id of 16 random bytes. The process
- *   uses the HMAC of this id with the cluster's key as its own key. The nonce is the number of the datagram, which only
- *   increases: a message that is sent again is a new datagram. The number has 6 bytes, which last for years. After the
- *   last number, sending throws an error.
- * - The tag has its full 16 bytes. The chance to guess the tag of a datagram of 64 KB is below 2^-90.
- * - A process that asks for the start id of another one sends 16 zeros in its place, and 0 for the number of parts.
- * - A receiver accepts each number of a start only once, so recorded datagrams have no effect.
- * - A receiver remembers other start ids only after a correct tag, so that strangers cannot fill its memory.
+ * - A key and nonce must never be used twice: ChaCha20 derives the Poly1305 key from them, and two datagrams tagged
+ *   with one Poly1305 key reveal it. So each process creates a start id of 16 random bytes when it starts. Its own key
+ *   is the HMAC of this id under the cluster's key. The nonce is the datagram's number, which only increases: a resent
+ *   message is a new datagram. The number has 6 bytes, which last for years. After the last number, sending throws.
+ * - The tag is not truncated. The chance of guessing the tag of a 64 KB datagram is below 2^-90.
+ * - To ask for the receiver's start id, a process sends 16 zero bytes in that field, and 0 as the number of parts.
+ * - A receiver accepts each datagram number only once per sender start id, so replayed datagrams have no effect.
+ * - A receiver remembers a start id only after a correct tag, so that strangers cannot fill its memory.
  */
 import { createCipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -51,13 +50,13 @@ type SenderState = {
   readonly incarnationId: Buffer;
   readonly key: Uint8Array;
   /**
-   * The latest received sequence numbers. Each number is stored plus one, since 0 means that none was received. The
-   * index is the number modulo the window's size.
+   * Ring buffer of the latest sequence numbers received, indexed by the number modulo the window size. Each entry is
+   * the number plus one, so that 0 means empty.
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
-   * The position of this sender's last datagram among the datagrams of all senders. If there are too many senders, the
-   * sender with the lowest position is forgotten.
+   * When this sender was last used, as a count of the datagrams from all senders. If there are too many senders, the
+   * least recently used one is forgotten.
    */
   lastUsed: number;
 };
@@ -69,8 +68,8 @@ type VerifiedDatagram = {
    */
   readonly incarnationId: Buffer;
   /**
-   * The process start that the datagram was made for: 'this' one or an 'earlier' one. 'nobody' means that the sender
-   * did not know the receiver's start id.
+   * Which start of the receiving process the datagram is addressed to: 'this' one or an 'earlier' one. 'nobody' means
+   * that the sender did not know the receiver's start id.
    */
   readonly recipientIncarnation: 'this' | 'nobody' | 'earlier';
   readonly sequenceNumber: number;

@@ -1,12 +1,13 @@
 /**
  * The UDP socket of a node in a cluster on several hosts.
  *
- * Each datagram has a tag made with the cluster's key (message-authentication.ts). If the tag is wrong, the datagram is
- * refused before anything else is read. Datagrams that leave this host are split to fit into an Ethernet frame.
+ * Each datagram has an authentication tag made with the cluster's key (message-authentication.ts). A datagram with a
+ * wrong tag is refused before anything else is read. Datagrams that leave this host are split to fit into an Ethernet
+ * frame.
  *
- * Each datagram contains the start id of its receiver, which changes at each start of the process. So recorded
- * datagrams are useless after a restart. A node that does not know the receiver's start id first asks for this id.
- * Until the answer arrives, the node's datagrams wait.
+ * Each process picks a random start id (`incarnationId`) when it starts. A datagram names its receiver's start id, so
+ * captured datagrams cannot be replayed after a restart. A node that does not know the receiver's start id asks for it
+ * first, and queues its datagrams until the answer arrives.
  */
 import type { Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -62,12 +63,12 @@ export type SealedSocket = UdpSocket & {
 };
 
 const payloadBytesOf = (datagramBytes: number): number => datagramBytes - headerBytes;
-/** Marks a datagram as a notice. A notice contains this value instead of the number of its parts. */
+/** A datagram with this value as its part count is a notice (see `onNotice`), not a protocol message. */
 const noticePartCount = 255;
 
 /**
- * Maximum number of datagrams that wait for their receiver's start id, and of incomplete datagrams from one sender. The
- * oldest are dropped.
+ * Limits for each peer: outgoing datagrams queued until its start id is known, and partly received datagrams. Beyond a
+ * limit, the oldest is dropped.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -96,7 +97,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  /** `turn` selects the sender that is replaced next. `received` counts the received datagrams. */
+  /** `turn` selects the entry of `peers` to reuse next when it is full. `received` counts the datagrams received. */
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -257,8 +258,8 @@ const newPeer = (address: string | null, port: number): Peer => ({
 });
 
 /**
- * Returns the whole datagram once all parts have arrived, in any order. `number` is the sequence number of the first
- * part.
+ * Collects the parts of a split datagram, in any order. Returns the whole datagram once it is complete, else null.
+ * `number` is the sequence number of its first part.
  */
 function joinParts(
   { partialDatagrams }: Peer,

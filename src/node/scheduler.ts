@@ -39,8 +39,8 @@ type ScheduledWait = {
   readonly onDue: () => void;
   dueAtMs: number;
   /**
-   * Whether the timer was late and has been postponed, so that the socket is read first. A timer is postponed only
-   * once. Otherwise it would never fire in an event loop that is always late.
+   * Whether this timer was already postponed so that the socket could be read first. That happens only once, or the
+   * timer would never fire in an event loop that is always late.
    */
   wasPostponed: boolean;
 };
@@ -89,8 +89,8 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones each late timer once, by the longest delay of a datagram at this pace. So datagrams that were just read
-   * arrive before the timer fires, even if they are still delayed.
+   * Postpones each overdue timer once, by the longest datagram delay at this pace. Datagrams that were just read from
+   * the socket are then delivered before the timer fires, despite their artificial delay.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -101,10 +101,7 @@ export function createScheduler(options: {
     }
   };
 
-  /**
-   * Runs all waits that are due, in order. If a datagram and a timer are due at the same time, the datagram comes
-   * first.
-   */
+  /** Fires all due timers and delivers all due datagrams, in time order. On a tie, the datagram comes first. */
   const endDue = (): void => {
     for (const wait of waits.takeDue(clock.nowMs())) wait.onDue();
     setAlarm();
@@ -188,7 +185,7 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // Most new waits are due later than the first one, so the time of the alarm often stays the same.
+      // Most new timers and datagrams are not the earliest one, so the alarm often need not change.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

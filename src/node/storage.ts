@@ -60,8 +60,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // A checkpoint replaces all earlier records, even those that are only in memory. So the number of records in
-      // memory stays limited.
+      // A checkpoint replaces all earlier records, including those still only in memory. This keeps `owed` bounded.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -72,7 +71,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Writes no torn batch while the disk still writes earlier records. The torn batch would overwrite these records.
+      // Skips the torn batch while earlier records are still being written, since it would overwrite them.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -21,8 +21,8 @@ export function replicaAddressesText({ replicas, hosts }: Pick<StandaloneClient,
 export const isShutdownCommand = (line: string, app: AppName): boolean => app === 'chat' && line.trim() === 'SHUTDOWN';
 
 /**
- * Returns the error for a mistyped command, so that the command is not sent to the chat. Returns null for known
- * commands, and for lines that are no commands.
+ * Returns an error for a mistyped slash command, so that it is not sent as a chat message. Returns null for a valid
+ * slash command and for ordinary lines.
  */
 export function commandProblem(line: string, app: AppName): string | null {
   const [command = ''] = line.split(' ');

@@ -118,8 +118,8 @@ function startReplica(
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     report(record) {
       if (record.kind === 'step') print(lines.formatStep(record.input, record.effects));
-      // Replicas with different options refuse each other's datagrams and would wait for each other forever. So each
-      // reason for a refusal is printed once.
+      // Replicas with different options refuse each other's datagrams, and would wait forever without saying why. So we
+      // print each such reason, once.
       if (
         record.kind !== 'refused' ||
         !configurationMismatches.has(record.reason) ||
@@ -200,10 +200,7 @@ export type ReplicaOutput = {
  */
 const slotsPerHistoryHash = 2;
 
-/**
- * After this number of join requests from another replica that never answers the bootstrap probe, this replica prints a
- * line about it.
- */
+/** A replica that sends this many join requests but never answers the bootstrap probe causes a warning. */
 const unansweredJoinsMax = 5;
 
 export function createReplicaOutput(self: NodeId): ReplicaOutput {
@@ -212,8 +209,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
   let waitedFor = '';
   const unanswered = new Map<NodeId, number>();
   /**
-   * Returns a line about a replica of version 0.1.0. Such a replica does not understand the bootstrap probe. Without an
-   * answer to the probe, the first replica cannot form the cluster.
+   * Returns a warning if another replica seems to run version 0.1.0. That version does not answer the bootstrap probe,
+   * and without an answer the first replica cannot form the cluster.
    */
   const oldVersionLines = (input: Input, effects: readonly Effect[]): string[] => {
     if (input.type !== 'message') return [];
@@ -317,8 +314,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Describes the members. `isTold` is true if the replica got the list of members from its disk or from another replica.
- * Otherwise the replica has just formed the cluster with them, so all members are running.
+ * Describes the members. `isTold` is true if the replica got the member list from its disk or from another replica. If
+ * false, it has just formed the cluster with the other members, so all of them must be running.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

@@ -207,8 +207,8 @@ export function createClientRequestLog(
   let hasSession = false;
   let quiet: (() => void)[] = [];
   /**
-   * Recognises the operations of a load, which a dashboard can start on this client. The user did not type these
-   * operations, so they are not reported.
+   * Recognises the operations of a workload that a dashboard has started on this client. The user did not type them, so
+   * they are not shown.
    */
   const load = createWorkloadFilter();
 

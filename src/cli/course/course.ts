@@ -201,9 +201,8 @@ const refusalHints: { readonly [reason in DatagramRefusalReason]?: string } = {
 const replyTimeoutMs = 10_000;
 
 /**
- * Requests that a node resends until it gets an answer. If no answer comes, the receiver may refuse the request, since
- * it runs another version or has other groups. The receiver logs this refusal only in its own terminal, so the sender
- * reports the missing answer.
+ * Requests that a node resends until they are answered. A receiver with another version or other groups refuses them,
+ * and logs that only in its own terminal. So the sender, too, warns when no answer comes.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: 'no acceptor answers' },

@@ -45,7 +45,7 @@ export const showSession = (
   showsEvidence = false,
 ): Promise<number> => startDashboard({ session, showsEvidence }, null, options, installation);
 
-/** Opens a session that ends with the dashboard. */
+/** Shows a session that the dashboard owns: closing the dashboard ends the session. */
 export const showOwnedSession = (
   session: Session,
   onViolation: () => void,

@@ -5,7 +5,8 @@ import type { Installation } from '../installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  const onUnexpectedExit = () => undefined; // If this guard exits, nothing is lost, since a run has a guard of its own.
+  // If this guard exits, no process is orphaned, since each run has its own guard.
+  const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,
     runtimeFolder: runtimeFolderPath(),

@@ -20,7 +20,7 @@ type CourseTest = {
 
 const lossRatio = 0.1;
 const runningOfThreeAcceptors = (running: number): CoursePlan['acceptors'] => ({ running, max: 3 });
-/** A load that is so slow that clients still submit values when a program is killed. */
+/** A load slow enough that the clients are still submitting values when a program is killed. */
 const steadyLoad = { values: 100, rate: 50 };
 
 const courseTests = {
@@ -72,8 +72,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests without faults. If a test fails because two proposers lead, they may have had too little time to agree on a
- * leader.
+ * Tests without faults. If one of them fails because two proposers lead, the proposers might just have had too little
+ * time to elect a leader.
  */
 const faultFreeTests: readonly string[] = [
   'run',
@@ -90,8 +90,8 @@ const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-eac
  */
 const startupDelaysMs = [1_000, 10_000];
 /**
- * A test ends if no further value arrives for this time. The harness allows only five seconds for the whole test, but
- * many courses allow more.
+ * A test ends when no new value has been learned for this long. The course's harness allows only five seconds for the
+ * whole test, but many courses allow more.
  */
 const idleTimeoutMs = 10_000;
 

@@ -240,8 +240,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * Busy time that an attempt tolerates. This time is too short to make a program believe that another program has
- * failed.
+ * An attempt still counts if the machine was busy for at most this long. That is too short for a program to suspect
+ * that a peer has failed.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

@@ -71,8 +71,8 @@ function formatFailures({ name, problem, results }: Grade): readonly string[] {
 }
 
 /**
- * Returns one remark of each kind. Remarks of one kind differ only in a node or a number. Remarks that a reason already
- * contains are left out.
+ * Returns the remarks without duplicates. Remarks that differ only in a node name or a number count as duplicates. A
+ * remark that is already part of a test's failure reason is left out too.
  */
 function distinctRemarks(results: Grade['results']): readonly string[] {
   const kindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|\d+/g, '');

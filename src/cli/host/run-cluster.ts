@@ -18,7 +18,7 @@ import { exitCodeOf, printLines, printResult } from '../run/verdict-lines.js';
 import { type SessionWatch, watchSession } from '../run/watch.js';
 import { exitWithUsageError, printNotice } from '../say.js';
 
-/** If no further record has reached the checker for this time, all records are checked. */
+/** The checker is assumed to have caught up once no record has reached it for this long. */
 const judgeIdleTimeoutMs = 2_000;
 
 /** The name of the JUnit report, and its file if the user wants one. */

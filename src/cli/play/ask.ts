@@ -39,7 +39,7 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   return exitCodes.success;
 }
 
-/** A question, or a word that the help explains. Such a word has no number. */
+/** A question with its answer, or a glossary term with its explanation. For a term, `number` is null. */
 type Answer = Pick<Question, 'topic' | 'question' | 'answer' | 'words'> & { readonly number: number | null };
 
 /**

@@ -46,7 +46,7 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
   guide,
 });
 
-/** Returns a step for each command that changed something, with the comment before it. */
+/** Returns a guide step for each scenario command that caused events. Its text begins with the preceding comments. */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
   const outcomeOf = createOutcomeReader(trace);
@@ -67,8 +67,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
 }
 
 /**
- * Returns a function that summarises the events after `first` up to `last`. The summary names the new leaders and the
- * chosen values. If there are none, it is the last line of the event log.
+ * Returns a function that summarises the events numbered `first + 1` to `last`. The summary names new leaders and
+ * chosen values. If there are neither, it is the last event log line in that range.
  */
 function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
   const turns = new TurningPointFold(Number.POSITIVE_INFINITY);

@@ -12,12 +12,12 @@ export type ExploreOptions = {
   readonly proposers: number;
   readonly rounds: number;
   readonly crash: number;
-  /** Number of learners, for single decrees. */
+  /** Number of learners, when single-decree Paxos is explored. */
   readonly learners?: number;
   readonly duplicate?: number | 'any';
   readonly timers?: number;
   readonly loss?: true;
-  /** Number of slots, for logs. */
+  /** Number of slots, when a replicated log is explored. */
   readonly slots?: number;
   readonly catchUp?: number;
   readonly only?: PropertyName;

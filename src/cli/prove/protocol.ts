@@ -61,7 +61,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolOption
   return 0;
 }
 
-/** Number of messages that are printed if one of many seeds fails: the last ones before the violation. */
+/** When a seed fails in a run of many seeds, this many messages before the violation are printed. */
 const latestLinesMax = 40;
 
 function reportRun(

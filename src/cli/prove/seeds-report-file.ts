@@ -75,8 +75,8 @@ export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): Seed
 }
 
 /**
- * Returns the failures of the lowest seeds. The result always includes a failure of the worst kind, which determines
- * the exit code.
+ * Selects the failures to show: those with the lowest seeds, and always one of the worst kind, since that kind
+ * determines the exit code.
  */
 function selectShownFailures(failures: readonly ReportedFailure[]): ReportedFailure[] {
   const rising = failures.toSorted((a, b) => a.seed - b.seed);
@@ -196,8 +196,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 }
 
 /**
- * If a coverage goal is not reached after this number of seeds, the summary says that the cluster may be unable to
- * reach it.
+ * If this many seeds have all missed a coverage goal, the summary says that the cluster might be unable to reach it.
  */
 const seedsForFullCoverage = 1_000;
 const unreachableGoalHint =

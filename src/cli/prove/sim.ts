@@ -115,7 +115,7 @@ const protocolSupport: {
     name: 'an atomic broadcast',
     hasSmallPresets: false,
     hasRandomWalks: true,
-    // An atomic broadcast shares many rules with a log, and so can also have the bugs of a log.
+    // An atomic broadcast shares many rules with a replicated log, so the log's bugs apply to it too.
     hasBug: (bug) => isBroadcastBug(bug) || isLogBug(bug),
   },
 };

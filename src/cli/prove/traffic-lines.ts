@@ -122,8 +122,7 @@ class TextTrafficFormatter implements TrafficFormatter {
 }
 
 /**
- * Whether to print the record. The first start of a node is left out, since a simulated node has no process id and no
- * port.
+ * Whether to print the record. A node's first start is not printed: a simulated node has no process id or port to show.
  */
 function isPrinted(record: SupervisorRecord): boolean {
   if (record.kind !== 'process') return record.kind !== 'end';

@@ -75,8 +75,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // A property without a violation in the verdict was never violated, since the verdict keeps the first violation of
-  // each property.
+  // The verdict keeps at least the first violation of each property. So a property without one there was never found
+  // violated.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

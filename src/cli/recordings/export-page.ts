@@ -22,10 +22,7 @@ export function pageText(data: PageData, records: readonly TraceRecord[], { page
   return readFileSync(pagePath, 'utf8').replace('/*DATA*/', () => packed);
 }
 
-/**
- * Returns the error for a page without an output file, since the page would fill the screen of a terminal. Returns null
- * if there is a file or a pipe.
- */
+/** Returns an error if the HTML would be printed to a terminal, or null if it goes to a file or a pipe. */
 export const pageOutputProblem = (out: string | undefined): string | null =>
   out === undefined && process.stdout.isTTY ? '--as html: name the file to write, with --out FILE' : null;
 
@@ -40,7 +37,7 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // The suggested window ends a little before the limit, since some records of this window may arrive late.
+    // Suggests a window slightly below the limit, since some of its records may come later in the recording.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const reason = `a page takes at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

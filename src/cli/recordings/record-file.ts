@@ -27,7 +27,7 @@ export function whyNotWritable(option: string, file: string | undefined): string
     accessSync(folder, constants.W_OK);
     if (fileStats !== undefined) accessSync(file, constants.W_OK);
   } catch {
-    return `${option} ${file}: permission denied`; // Only missing permission is left as a reason here.
+    return `${option} ${file}: permission denied`; // The checks above have ruled out other causes.
   }
   return null;
 }
@@ -46,8 +46,8 @@ export async function writeOutput(text: string, out: string | undefined): Promis
 }
 
 /**
- * Prints the reason if a recording is incomplete. Then returns the exit code of bad input, unless a property was
- * violated. If the recording is complete, returns `code`.
+ * Returns `code` if the recording is complete. Otherwise prints `problem` and returns `badInput`, unless `code` reports
+ * a violated property, which takes precedence.
  */
 export function exitCodeWithRecording(problem: string | null, code: number): number {
   if (problem === null) return code;

@@ -53,7 +53,7 @@ function parseDecree(text: string): Decree | null {
   return /^\d{1,9}$/.test(text) ? decreeNumber(Number(text)) : null;
 }
 
-/** Returns why this run has no certificates, or null. The text completes a sentence that begins with the path. */
+/** Returns why this run's decisions cannot be explained, or null. The caller appends the text to the file's path. */
 function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return ': the steps of hosted programs are not recorded; paxos-tui check judges what their clients observed';
@@ -87,7 +87,7 @@ class DecisionSearch {
     this.#last = decreeNumber(Math.max(this.#last, highestDecreeIn(record)));
   }
 
-  /** Adds an end record to a truncated recording. The reason why nothing is decided does not depend on this record. */
+  /** Adds an end record to a truncated recording. This does not affect the explanation of why nothing is decided. */
   addMissingEndRecord(record: TraceRecord): void {
     this.#certifier.fold(record);
     this.#judge.fold(record);
@@ -103,7 +103,7 @@ class DecisionSearch {
   }
 }
 
-/** Returns the highest decree that a step in this record begins, or the highest slot that the step applies. */
+/** Returns the highest decree that this record opens, or the highest slot that it applies. */
 function highestDecreeIn(record: TraceRecord): number {
   if (record.kind === 'decree') return record.decree;
   if (record.kind !== 'step') return firstDecree;
