@@ -7,11 +7,10 @@
  * - The first record of a restarted node waits for the end of the previous incarnation, unless both run at the same
  *   time.
  * - The last records of a killed process are lost. Once the process is known to have exited, steps that depend on these
- *   records are delivered with `senderLost`. Then the received message is the evidence of what was sent.
+ *   records are delivered with `senderLost`. The received message is then the only evidence of what was sent.
  * - `nodeOfLostCause` says whether a record depends on a lost one, through any number of steps, messages and restarts.
- *   If an event seems to be missing before such a record, the event may have happened, since its own record may be
- *   lost.
- * - Records of other nodes wait for records of a hand-started node only while this node reports.
+ *   If so, an earlier event that seems to be missing proves nothing: it may be in the lost record.
+ * - If a node was started by hand, other nodes' records wait for its records only as long as it keeps reporting.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import type { PersistRecord } from '../paxos/effect.js';
@@ -296,8 +295,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the earlier incarnations of the node, beginning with the latest. Stops after the first one with a delivered
-   * record, since that one has already waited for all before it.
+   * Yields the node's earlier incarnations, the latest first. Stops after the first one that has a delivered record,
+   * since that incarnation has already waited for all older ones.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
@@ -321,8 +320,8 @@ export class CausalOrder {
 
   #deliverAll(): void {
     this.listener.onMissingCause(this.waiting);
-    // `#drainStreams` takes the last stream first, so the earliest incarnations are put at the end. Records before a
-    // restart are thus delivered before those after it.
+    // `#drainStreams` takes the last stream first, so the earliest incarnations go at the end. That way, records from
+    // before a restart are delivered before records from after it.
     const streams = [...this.#streams.values()].sort((a, b) => b.incarnation - a.incarnation);
     this.#streamsToCheck.push(...streams);
     this.#drainStreams(true);

@@ -27,7 +27,7 @@ export type ExpectationFold = {
    * simulation counts virtual time.
    */
   state(elapsedMs: number): ExpectationState;
-  /** Returns the course's checks so far. Returns null if the cluster is not an atomic broadcast. */
+  /** Returns the course's checks so far. Empty unless this is an atomic broadcast and a line has been learned. */
   checks(): readonly LearnerOutputCheck[];
 };
 
@@ -86,8 +86,8 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a recording whose end is missing. The result is unknown unless the expectation already holds,
- * or fails even without its time limit. `inTime` is the state without the time limit.
+ * Returns the result for a truncated recording. The result is unknown, unless the expectation already holds or would
+ * fail even without its time limit. `inTime` is the expectation's state with the time limit ignored.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -147,8 +147,8 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 }
 
 /**
- * Describes learned values that no client has submitted. Such a value is no violation yet, since the report of its
- * submission may still arrive.
+ * Describes learned values for which no submission is known. Such a value is not a violation yet, since the report of
+ * its submission may still arrive.
  */
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;

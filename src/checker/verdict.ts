@@ -1,7 +1,7 @@
 /**
  * The verdict on a run: the violated properties with their evidence, and whether the preset's expectation holds. This
- * file also lists the properties of single decrees and of hosted programs. The properties of a log are in
- * log/property-names.ts.
+ * file also lists the checked properties of single-decree Paxos and of hosted programs. Those of a replicated log are
+ * in log/property-names.ts.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { type LogPropertyName, broadcastPropertySentences, logPropertySentences } from './log/property-names.js';
@@ -40,7 +40,7 @@ export type Violation = {
 
 export type Verdict = {
   readonly state: 'holds' | 'violated' | 'unknown';
-  /** The first violations, and the first one of each property. `violationCount` is the number of all violations. */
+  /** The earliest violations up to a limit, plus the first one of each property. `violationCount` counts all. */
   readonly violations: readonly Violation[];
   readonly violationCount: number;
   /** Reasons for an unknown verdict, as sentences without a full stop. A violated verdict lists them, too. */
@@ -56,7 +56,7 @@ export type Verdict = {
    * obstacle.
    */
   readonly stuck: string | null;
-  /** The checked properties, in the order of reports. */
+  /** The checked properties, in the order in which the output lists them. */
   readonly checked: readonly PropertyName[];
   /** Properties that cannot be checked at this trace level or for this app. */
   readonly notChecked: readonly PropertyName[];
@@ -102,8 +102,8 @@ export const decreePropertyNames = Object.keys(
 ) as readonly (keyof typeof decreePropertySentences)[];
 
 /**
- * Returns the sentences for the protocol that has these properties. Some property names have another meaning in another
- * protocol.
+ * Returns the property sentences of the protocol whose checked properties are `checked`. The protocol matters, since
+ * some property names mean different things in different protocols.
  */
 export function propertySentencesOf(checked: readonly PropertyName[]): { readonly [name in PropertyName]: string } {
   const all = {

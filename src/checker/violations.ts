@@ -192,8 +192,8 @@ export const shortenedText = (text: string): string =>
   text.length <= shownLengthMax ? text : `${text.slice(0, shownLengthMax)}... (${text.length} characters)`;
 
 /**
- * Returns a hint about the likely cause if the app is a user's state machine. The results of built-in apps depend only
- * on their commands.
+ * Returns a hint that the user's state machine may not be deterministic. Built-in apps get no hint, since their results
+ * depend only on their commands.
  */
 export const determinismHint = (app: AppName): string =>
   app === 'custom'

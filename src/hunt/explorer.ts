@@ -1,7 +1,7 @@
 /**
- * Chooses the next schedule. Half of the schedules are completely random. All other schedules begin like an earlier
- * schedule in which a node did something for the first time. They leave it at a random command before that, and
- * continue at random.
+ * Chooses the next schedule. Half of the schedules are completely random. The other half build on an earlier schedule
+ * in which a node showed a new behaviour. They repeat its commands up to a random point no later than that behaviour,
+ * and then continue at random.
  */
 import { hashNumbers, seededRandom } from '../faults/random.js';
 import type { HostedRunPlan } from '../hosted/plan.js';
@@ -17,13 +17,13 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may continue only schedules that began at least this number of schedules earlier. So this number of
- * schedules can run at the same time, and a seed still leads to the same search on every machine.
+ * A schedule may build only on schedules that began at least this many schedules earlier. So this many can run in
+ * parallel, and a seed still gives the same search on every machine.
  */
 export const scheduleDistance = 16;
 
 /**
- * Two or three proposals are enough to break an agreement. Logs and transactions show a bug only after many requests.
+ * Two or three proposals are enough to violate agreement. Logs and transactions show a bug only after many requests.
  */
 const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
 

@@ -204,7 +204,7 @@ export class Hunt {
       best = shorter;
       return commandsOf(best);
     };
-    // Kills go first, since starting a program takes longer than all other commands together.
+    // Kills are removed first, since restarting a program takes longer than all other commands together.
     for (const kill of commandsOf(first).filter(({ type }) => type === 'kill'))
       await replaceBy(commandsOf(best).filter((command) => command !== kill));
     const search = shorterLists(commandsOf(best));

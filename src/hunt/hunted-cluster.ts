@@ -33,9 +33,9 @@ export type HuntedProgram = {
   /** The folder of the hunt. Each node of each cluster has a subfolder. */
   readonly folder: string;
   readonly environmentMarker: string;
-  /** Time that silent programs have to print something by themselves. */
+  /** How long to wait for silent programs to send a message on their own, for example on a timer. */
   patienceMs: number;
-  /** The longest silence after which a program printed something by itself; 0 if none did. */
+  /** The longest wait so far that ended with a program sending a message on its own. 0 if that never happened. */
   longestPauseMs: number;
 };
 
@@ -94,8 +94,8 @@ export class HuntedCluster {
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * Time for which this run has waited for messages that a schedule names. This time has a limit, since programs with
-   * heartbeats would make the run wait forever.
+   * How long this run has waited in total for messages that the schedule names but no program has sent yet. The total
+   * is limited, since with heartbeats there is always more output to wait for.
    */
   #searchedMs = 0;
   #isClosed = false;
@@ -124,8 +124,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Begins a new run. Programs that still run only receive another `init` and an empty folder, since starting a process
-   * takes longer than most schedules. Returns the reason if a program did not start, else null.
+   * Begins a new run. A program that is still running is reused, with another `init` and an empty folder, since
+   * starting a process takes longer than most schedules. Returns null, or the reason why a program did not start.
    */
   async start(): Promise<string | null> {
     this.runCount++;
@@ -410,7 +410,7 @@ export class HuntedCluster {
     this.#record(client, input, effects, key);
   }
 
-  /** Resolves to true when a program prints something by itself, or to false after `patienceMs`. */
+  /** Resolves to true when a program sends a message on its own, or to false after `patienceMs`. */
   async #waitForOutput(): Promise<boolean> {
     const sinceMs = performance.now();
     const isHeard = await new Promise<boolean>((resolve) => {

@@ -18,7 +18,7 @@ export type SchedulePlan = {
   readonly faults: readonly HuntFault[];
   /** Commands of an earlier schedule. This schedule begins with them. */
   readonly beginning: readonly HuntCommand[];
-  /** The seed for the requests. Schedules with the same beginning share it. */
+  /** The seed for the requests. Schedules with the same `beginning` share it. */
   readonly requestSeed: number;
   readonly requestsMax: number;
 };
@@ -71,7 +71,7 @@ export async function playRandomSchedule(
   const names = cluster.nodes.map(({ name }) => name);
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
-  /** For each link, the maximum delay as a power of two. Some links are thus slow for every message. */
+  /** For each link, a number n: its messages are delayed by 2^(n-1) to 2^n commands. So some links are always slow. */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
     const spread = spreads.get(`${from} ${to}`) ?? random.between(0, spreadMax);
@@ -89,7 +89,7 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // Most bugs of consensus need only two requests, and more requests would hide these bugs.
+  // Most consensus bugs need only two requests, and more requests would hide them.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests come in a burst, and later ones about as fast as they are answered.

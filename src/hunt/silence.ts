@@ -13,7 +13,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 
-/** Number of checks in successive turns of the event loop. After that there is one check in each millisecond. */
+/** This many checks run in successive turns of the event loop. Later checks run once per millisecond. */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /** A program that stays awake for this time after a message is treated like one that never sleeps. */

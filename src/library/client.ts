@@ -125,7 +125,7 @@ class PendingRequests {
     onClientLost: (id) => this.#reject(id, 'the client that sent it has exited', true),
   });
 
-  /** Whether the session can be ended: replicas know this client, and no request is pending. */
+  /** Whether the session can be ended: this client has sent a request, none is pending, and it can still send. */
   get canEndSession(): boolean {
     return this.#count > 0 && this.#pending.size === 0 && this.#lostReason === null;
   }
@@ -181,7 +181,8 @@ class PendingRequests {
   }
 }
 
-// Finds the answers to a program's requests in the records of the clients that sent these requests to the cluster.
+// Finds the answers to this program's requests. A client node sends each request to the cluster, so the answer appears
+// in that node's trace records.
 
 type AnswerListener = {
   /** Called with the result of a command, or with the value that was decided in the request's decree. */
@@ -191,7 +192,7 @@ type AnswerListener = {
   onClientLost(requestId: string): void;
 };
 
-/** A request to a client. `requestId` is null if it comes from another program. */
+/** A request that was handed to a client node. `requestId` is null if the request comes from another program. */
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
 
 class AnswerFinder {

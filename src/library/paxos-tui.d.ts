@@ -68,15 +68,15 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
    */
   create(id: number, nodes: readonly number[], disk: unknown): Node;
   /**
-   * Properties that are checked after each step with the running nodes. The name is a sentence, and the function
-   * returns whether it is true.
+   * Invariants that are checked after each step. Each key is a sentence that states an invariant. Its function gets the
+   * running nodes, and returns whether the invariant holds.
    */
   readonly invariants?: { readonly [sentence: string]: Invariant<Node> };
 }
 
 /**
- * A function `(nodes) => boolean`. The type is taken from a method, so that TypeScript also accepts a function for
- * nodes of your own class.
+ * A function `(nodes) => boolean`. It is declared as a method because TypeScript checks the parameters of methods less
+ * strictly. So your function may take nodes of your own class.
  */
 type Invariant<Node> = { holds(nodes: readonly Node[]): boolean }['holds'];
 
@@ -173,7 +173,7 @@ export interface Client {
    * client's.
    */
   propose(value: string, options?: ProposeOptions): Promise<string>;
-  /** Opens the next decree in a cluster of single decrees, so that another value can be decided. */
+  /** Opens the next decree (instance of single-decree Paxos), so that the cluster can decide another value. */
   nextDecree(): Promise<void>;
   /**
    * Executes a command on the replicas of a log, and resolves with its result. In an atomic broadcast it submits a

@@ -15,8 +15,8 @@ export function create(name: string, attributes: Attributes, ...children: readon
 }
 
 /**
- * Creates a button. `data` tells the page what a click means, `title` explains a short label, and `key` is the key that
- * does the same. The key is shown after the label.
+ * Creates a button. `data` tells the page what a click means, and `title` explains a short label. `key` is the button's
+ * keyboard shortcut, which is shown after the label.
  */
 export const button = (label: string, { title = null, ...data }: Attributes, key = ''): HTMLElement =>
   create(

@@ -5,7 +5,10 @@ import { button, create, elementById } from './elements.js';
 /** A keyboard shortcut. `keys` lists the browser's names of its keys, separated by spaces. The first name is shown. */
 export type PageKey = readonly [keys: string, label: string, act: () => unknown];
 
-/** Starts the page. `onButton` receives the data of a clicked button or row that has no key. */
+/**
+ * Starts the page. A click on a button with a keyboard shortcut runs the shortcut. For any other button or row,
+ * `onButton` receives the element's data.
+ */
 export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMap) => void): void {
   const help = elementById<HTMLDialogElement>('help');
   const all: readonly PageKey[] = [...keys, ['?', 'show this help, or close it', () => toggleHelp(help)]];

@@ -42,7 +42,7 @@ export class RunPage {
   #node: NodeId | null = null;
   #whatIf: WhatIf | null = null;
   #replayTimer: ReturnType<typeof setInterval> | null = null;
-  /** A cache of the last two moments used. The page needs two, to mark what changed since the previous row. */
+  /** A cache of the moments used last. Each step needs two, to mark what changed since the previous row. */
   #moments: readonly { readonly story: RunStory; readonly moment: PastMoment }[] = [];
 
   constructor(records: readonly TraceRecord[], fromMs: number) {
@@ -59,7 +59,7 @@ export class RunPage {
     elementById('time').addEventListener('input', ({ target }) => this.go(Number((target as HTMLInputElement).value)));
     elementById('why').addEventListener('toggle', () => this.#describeMoment());
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
-    const { hash } = location; // The address is read now, since the first step changes it.
+    const { hash } = location; // The URL's hash is read now, since showing the first row overwrites it.
     this.#show(this.#recorded, this.#firstInterestingRow());
     // The simulation may take a while. Meanwhile the user can already read the run.
     setTimeout(async () => {

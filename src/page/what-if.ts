@@ -1,7 +1,7 @@
 /**
- * Simulates the run again with the changes that the user makes. The page contains the protocol code and the checker of
- * the program, and repeats the run from its preset and seed. The run can be changed up to the first event at which the
- * simulation differs from the recording.
+ * Simulates the run again with the user's changes. The page contains paxos-tui's protocol code and checker, and repeats
+ * the run from its preset and seed. Changes are possible up to the first event at which this simulation differs from
+ * the recording.
  */
 import { createExpectation } from '../checker/expectation.js';
 import { createMachine } from '../paxos/machine.js';
@@ -18,7 +18,7 @@ type Change = { readonly event: number; readonly request: SessionRequest };
 export type WhatIf = {
   /** The last event after which changes are possible. */
   readonly lastEvent: number;
-  /** Simulates the run with these changes, in order. Requests that a dashboard refuses are refused here, too. */
+  /** Simulates the run with these changes, in order. A change that the dashboard would refuse is refused here, too. */
   branch(changes: readonly Change[]): Promise<Branch>;
 };
 
@@ -119,7 +119,7 @@ const requestsByVerb = {
 };
 export type ChangeVerb = keyof typeof requestsByVerb;
 
-/** The state of the node after each change. */
+/** For each kind of change, the word that describes the node afterwards. */
 export const changeNames: { readonly [verb in ChangeVerb]: string } = {
   kill: 'killed',
   restart: 'restarted',
@@ -127,7 +127,7 @@ export const changeNames: { readonly [verb in ChangeVerb]: string } = {
   heal: 'connected again',
 };
 
-/** A change as in the address: `kill-p2` after an event. */
+/** A change as the URL names it, such as `kill-p2`, and the event after which it happens. */
 export type NamedChange = { readonly event: number; readonly verb: ChangeVerb; readonly node: NodeId };
 
 export const changeOf = ({ event, verb, node }: NamedChange): Change => ({

@@ -35,11 +35,11 @@ export class LogBlockedReason {
    * down, the members of that slot have to decide it again.
    */
   private configurations: readonly MemberConfiguration[] = [];
-  /** Replicas that know no members, and the nodes that each of them waits for. */
+  /** Replicas that do not know the cluster's members yet, each with the nodes that it waits for. */
   private waitingToBootstrap = new Map<NodeId, readonly NodeId[]>();
   /**
-   * The latest membership change that is not complete, because some of the new members (`nodes`) still need the log.
-   * Until they have it, the removed members (`leaving`) must keep running.
+   * The latest membership change that is not complete, because some of the new members (`nodes`) have not received the
+   * log yet. Until they have, the removed members (`leaving`) must keep running.
    */
   private incompleteChange: BlockedEffect | null = null;
   /** A membership change that the leader does not propose yet, because too many of the new members are silent. */
@@ -74,7 +74,7 @@ export class LogBlockedReason {
     return allMessagesLostSentence(view) ?? this.#obstacle(view) ?? (this.#mayAwaitAnswer(view) ? held() : null);
   }
 
-  /** Whether a client may wait for an answer. At trace level `counters`, the records do not show requests. */
+  /** Whether a client might be waiting for an answer. Always true at trace level `counters`, which hides requests. */
   #mayAwaitAnswer = ({ preset }: ClusterView): boolean => this.pendingRequests.size > 0 || preset?.trace === 'counters';
 
   waitingText({ nodes }: ClusterView): string | null {
@@ -218,8 +218,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Names the nodes that a replica needs to bootstrap the cluster. Returns null as soon as any replica knows the
-   * members.
+   * Names the nodes that a replica is waiting for in order to bootstrap the cluster. Returns null once any replica
+   * knows the members.
    */
   #bootstrapSentence(view: ClusterView): string | null {
     if (this.configurations.length > 0) return null;
@@ -388,7 +388,10 @@ const canReachEachOther = (settings: FaultSettings, one: NodeId, other: NodeId):
 const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
-/** Says what the available nodes are. Nodes that do not report may be available, too. */
+/**
+ * Returns the word for the nodes that are known to work: "available", or "reporting" if some node does not report,
+ * since that node might be available, too.
+ */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 

@@ -45,8 +45,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records that an acceptor stored a configuration. If the disk record contains two, the acceptor knows that the first
-   * one is active.
+   * Records that an acceptor stored a configuration. If the disk record contains two configurations, the acceptor knows
+   * that the first of them is active.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -168,8 +168,8 @@ export class ConfigurationChecker {
 }
 
 /**
- * Returns the members that the other configuration lacks or has with another disk. A member without a disk id counts as
- * present, since version 0.1.0 removed some disk ids.
+ * Returns the members of the first configuration that `other` lacks, or lists with a different disk. A missing disk id
+ * does not count as different, since version 0.1.0 removed some disk ids.
  */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {

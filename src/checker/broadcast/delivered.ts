@@ -24,7 +24,7 @@ const outOfOrderValuesMax = 100_000;
 export class DeliveredLog {
   readonly #sessions = new Map<number, DecidedSequences>();
   readonly #digests = new Uint32List();
-  /** The number of lines below each slot. */
+  /** For each slot, the total number of lines in all earlier slots. */
   readonly #linesBelowSlot = new Uint32List();
   readonly #recentLines: DeliveredLine[] = [];
   readonly #decidedAhead = new Set<string>();

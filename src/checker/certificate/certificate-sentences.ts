@@ -28,7 +28,7 @@ type CertificateNames = {
 };
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation' | 'callVerb'> & {
-  /** Returns the node to which an id in a ballot belongs. */
+  /** Returns the node behind the proposer id of a ballot. In a log, that id is a member id. */
   nodeOf(node: NodeId): NodeId;
 };
 

@@ -135,7 +135,8 @@ export class DecisionCertifier {
 
   /**
    * Returns a certificate for each decided value, in the order in which the nodes learned the values. In a correct run,
-   * a decree has at most one. In a broken run, other values follow that a quorum has accepted, too.
+   * a decree has at most one. In a broken run, the list then continues with any other values that a quorum has
+   * accepted.
    */
   certificatesOf(decree: Decree): readonly Certificate[] {
     const events = this.#events.latest.eventsOf(decree);

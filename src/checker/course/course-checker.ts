@@ -17,7 +17,7 @@ import { getOrAdd } from '../../paxos/update.js';
 type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
-  /** Number of submissions of this value up to the last moment at which a quorum of acceptors was running. */
+  /** The value of `submittedCount` at the last moment when a quorum of acceptors was running. */
   countWithQuorum: number;
 };
 
@@ -30,13 +30,13 @@ export class CourseRunChecker {
   readonly pendingSinceMs = null;
   readonly #quorum: number;
   readonly #values = new Map<string, SubmittedValue>();
-  /** Values that were submitted since a quorum of acceptors last ran. */
+  /** Values that were submitted during the current period without a running quorum of acceptors. */
   #submittedWithoutQuorum = new Set<SubmittedValue>();
   /** Acceptors that are running and not paused. */
   readonly #acceptors = new Set<NodeId>();
   /** The record at which the quorum was lost; null while a quorum is running. */
   #noQuorumSince: EvidenceRecord | null = null;
-  /** The longest output of any learner. This output must begin with the output of each other learner. */
+  /** The longest output of any learner. The output of every other learner must be a prefix of it. */
   readonly #expectedLines: PrintedLine[] = [];
   /** For each learner, the number of times that it has printed each value since its start. */
   readonly #printed = new Map<NodeId, Map<string, number>>();

@@ -48,7 +48,7 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // If the program does not answer, the client itself records an error. It does so in a step without a received
+      // If the program does not answer, the client records a timeout as an error. That step's input is 'act', not a
       // message.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
@@ -86,8 +86,8 @@ export class HostedAnswerTracker {
   }
 
   /**
-   * Finds out whether the programs work again after all faults have ended. Each node must answer its final request, and
-   * at least one must not refuse it. Returns the problem, or null if there is none.
+   * Checks that the programs work again after all faults have ended. Each node must answer its final request, and at
+   * least one node must carry it out. Returns the problem, or null if there is none.
    */
   #problemOfEnd(label: (node: NodeId) => string): string | null {
     const finals = [...this.#finalOutcomes];
@@ -104,7 +104,8 @@ export class HostedAnswerTracker {
 }
 
 /**
- * Returns the state of a protocol's decisions. A protocol need not decide anything, but if one node decides, all must.
+ * Returns the state of the expectation for a user's protocol. The protocol need not decide anything, but if one node
+ * decides, all must.
  */
 export const decidedNodesState = (decided: number, nodes: number): ExpectationState => ({
   state: decided === 0 || decided === nodes ? 'held' : 'failed',

@@ -87,8 +87,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Visits the search states that follow a search state. Such a state combines a transaction with the memory of the
-   * rule: `2 * transaction + memory`.
+   * Visits the successors of a search state. A search state is a transaction together with the rule's one bit of
+   * memory, encoded as `2 * transaction + memory`.
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;

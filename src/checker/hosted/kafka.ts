@@ -1,6 +1,7 @@
 /**
- * Checks the workload `kafka`. Each key has an append-only log, and clients poll the messages from an offset on. A poll
- * may lack the latest messages. So a message counts as lost only if a poll skipped it and returned a later one.
+ * Checks the workload `kafka`. Each key has an append-only log, and a client polls for the messages from a given offset
+ * onwards. A poll may omit the latest messages. So a message counts as lost only if a poll skipped it and returned a
+ * later one.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { shortenedText, evidence, type Violations } from '../violations.js';
@@ -13,8 +14,8 @@ import { getOrAdd } from '../../paxos/update.js';
 type SeenMessage = { readonly offset: number; readonly message: string; readonly operation: HostedOperation };
 
 /**
- * A range of offsets in which a poll returned no messages. `after` is the last returned offset before the range, or one
- * less than the requested offset.
+ * A range of offsets that a poll skipped. `after` is the last offset that the poll returned before the range. If it
+ * returned none before the range, `after` is one less than the requested offset.
  */
 type Gap = { readonly after: number; readonly before: number; readonly poll: HostedOperation };
 

@@ -339,9 +339,9 @@ function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | 
 }
 
 /**
- * Drops operations one by one, as long as the remaining ones still have no possible order. It can drop reads, and
- * writes whose values no other operation saw, since a linearizable history stays linearizable without them. It can also
- * drop the condition of a `cas`.
+ * Shrinks a non-linearizable history: drops operations one by one, as long as the rest stays non-linearizable. It drops
+ * only reads, and writes whose values no other operation saw, since dropping those cannot create a violation. It may
+ * also turn a `cas` into a plain write.
  */
 export function shortestCounterexample(accesses: readonly Access[], until: number): readonly Access[] {
   let proof = accessesKnownAt(accesses, until);

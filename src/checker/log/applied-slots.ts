@@ -1,7 +1,9 @@
 /**
- * Checks what each replica applies. Total order (R2, R4): a replica applies every slot in order, or a snapshot in place
- * of some slots. Applied-is-prefix (R3): all replicas have the same history hash at the same slot. Snapshots are
- * checked, too: each contains all slots below it, and no replica drops a slot that its own snapshot does not contain.
+ * Checks what each replica applies.
+ *
+ * - Total order (R2, R4): a replica applies every slot in order, or installs a snapshot in place of some slots.
+ * - Applied-is-prefix (R3): all replicas have the same history hash at the same slot.
+ * - Snapshots: a snapshot covers all slots below its own slot. A replica drops only slots that its snapshot covers.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';

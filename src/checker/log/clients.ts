@@ -268,7 +268,7 @@ export class ClientChecker {
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
-  /** Judges a read if the replica that served it was killed before it reported the state. */
+  /** Judges a read whose replica was killed before it reported which state it read. */
   #judgeLostRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): void {
     const finding = this.#lostReads.judgeRead(asked, answer, isOver);
     if (finding === 'waits') return;
@@ -415,8 +415,8 @@ export type ClientOperation = {
   servedReads: ServedRead[] | null;
 };
 
-// Commands in the log for which no client's call is known yet. After a process was killed, a call may be reported later
-// than its execution, or never.
+// Decided commands for which no client's call is known yet. If a process was killed, a call may be reported after the
+// command's execution, or never.
 
 class CommandsWithoutCall {
   readonly #waiting = new Map<string, ReplayedCommand>();
@@ -426,7 +426,7 @@ class CommandsWithoutCall {
     this.#waiting.set(`${session}.${sequence}`, executed);
   }
 
-  /** Removes and returns a command; null if it does not wait here. */
+  /** Removes and returns a waiting command; null if there is none with this session and sequence number. */
   take(session: number, sequence: number): ReplayedCommand | null {
     const key = `${session}.${sequence}`;
     const executed = this.#waiting.get(key);

@@ -103,7 +103,7 @@ export class PromiseCrossCheck {
     for (const acceptor of acceptors) this.#unconfirmed.push({ leader, ballot, acceptor, origin });
   }
 
-  /** Checks the counted promises of acceptors that have reported a later time. With `isOver`, checks all of them. */
+  /** Checks each counted promise whose acceptor has reported past the time of the count. With `isOver`, checks all. */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
     this.#unconfirmed = this.#unconfirmed.filter((counted) => {
@@ -135,8 +135,8 @@ export class PromiseCrossCheck {
 }
 
 // Learned-means-chosen: a replica may apply a value only if a quorum has accepted it. If records of the votes are still
-// missing, the check waits. At trace level `decisions`, it waits until each acceptor that may have voted has reported
-// something later. If an acceptor was killed before it could report, its vote may be lost, and the result is unknown.
+// missing, the check waits. At trace level `decisions`, it waits until each possible voter has reported a later event.
+// If an acceptor was killed before it could report, the record of its vote might be lost, and the result is unknown.
 
 type PendingQuorum = {
   readonly history: SlotHistory;
@@ -201,7 +201,7 @@ export class PendingQuorums {
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
   }
 
-  /** Runs the checks for which all possible voters have reported a later time. With `isOver`, runs all checks. */
+  /** Runs each check whose possible voters have all reported past the time of the check. With `isOver`, runs all. */
   reviewPendingQuorums(isOver: boolean): void {
     for (const claim of this.#pending.values()) this.#judgeQuorum(claim, isOver);
   }

@@ -125,8 +125,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
 }
 
 /**
- * Checks that the disk contains everything that the acceptor reported as written. If there is a snapshot, it contains
- * the configurations.
+ * Checks that the disk contains everything that the acceptor reported as written. If the disk has a snapshot, the
+ * configurations need no record of their own, since the snapshot contains them.
  */
 function judgeDurableState(
   { violations }: LogProperties,
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The disk lacks the record of the promise, although the acceptor had reported it as written. This is a violation
-  // even if a vote on the disk implies the same promise.
+  // If a vote on the disk implies the promise, the promise is not forgotten. But the acceptor had reported the
+  // promise's own record as written, so a disk without that record is still a violation.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts without the record of its promise ${violations.ballotText(before)}`;

@@ -148,8 +148,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the client ended a session that had already ended. Replicas answer such a command, although no slot
-   * contains it. Version 0.1.0 allowed such commands.
+   * Whether this is the answer to ending a session that had already ended. Replicas answer such a command without
+   * putting it in a slot. In version 0.1.0, a user could end a session twice.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -176,8 +176,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read gives this result in the state below slot `from`, or in any later state. Returns null if the first
-   * of these states is no longer stored.
+   * Whether the read gives this result in the state before slot `from`, or in any later state. Returns null if the
+   * state before `from` is no longer stored.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;

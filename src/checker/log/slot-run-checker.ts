@@ -31,7 +31,7 @@ type ProtocolChecker = {
   observeRecord(record: NodeRecord, senderLost: boolean): void;
   /** Called with each process record, before `SlotRunChecker` handles it. */
   observeProcess?(record: ProcessRecord): void;
-  /** Called when a node has ended unexpectedly, so that it may have taken unreported steps. */
+  /** Called when a node has ended unexpectedly. Its last steps may then be unreported. */
   observeKill(node: NodeId): void;
   /** Called when a node stops reporting, or never reported. */
   observeNotReporting?(): void;

@@ -35,7 +35,7 @@ export type SlotHistory = {
   /** The history hash of all slots up to this one. */
   historyHash: number | null;
   historyOrigin: EvidenceRecord | null;
-  /** The text of one value, if it is known. `textDigest` is its digest. */
+  /** The text of one value of this slot, if any is known. `textDigest` is the digest of that value. */
   valueText: string | null;
   textDigest: number;
   otherValueTexts: Map<number, string> | null;
@@ -44,11 +44,11 @@ export type SlotHistory = {
 /** The remaining data of a slot whose history was dropped. */
 type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 
-/** Number of slots below the highest applied one that are kept completely. */
+/** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * If votes for an applied slot are still missing, the slot is kept until the log has grown by this number of slots. The
- * fastest log needs a few seconds for that.
+ * An applied slot whose votes are not all reported yet is kept for this many additional slots. Even the fastest log
+ * takes a few seconds to grow that much.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -174,7 +174,10 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 // chosen, no higher ballot has another value in this slot.
 
 export class ChosenValues {
-  /** Configurations of slots below this one are known, because some replica has applied enough slots. */
+  /**
+   * The configurations of all slots below this one are known. It is `window` slots past the applied ones, since a
+   * membership change takes effect only that much later.
+   */
   #configurationsKnownBelow = 0;
 
   /** `onChosen` is called when the value of a slot is chosen, and again if the slot's votes are recounted. */
@@ -278,7 +281,7 @@ export class ChosenValues {
     );
   }
 
-  /** C2: checks that a ballot above the one in which a value was chosen has the same value. */
+  /** C2: once a value is chosen, every higher ballot must have the same value. */
   #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
     if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
     const what = `${this.violations.ballotText(other.ballot)} = ${this.#words(history, other.digest)}`;

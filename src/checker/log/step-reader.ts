@@ -1,6 +1,6 @@
 /**
- * Reads steps in causal order: everything that a node of a log received, wrote and sent. The second part of the file
- * reads protocol events, which nodes report instead at trace level `decisions`.
+ * Reads the steps of a replicated log's nodes in causal order: everything that a node received, wrote and sent. At
+ * trace level `decisions`, nodes report protocol events instead of steps. The second part of the file reads those.
  */
 import { type Ballot, type Proposal, type Slot, compareBallots, formatBallot, slotPlus } from '../../paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
@@ -346,8 +346,8 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Records that a node was told that all slots below `below` are decided. The sender's own records are lost, but records
- * of the votes that the sender counted may still arrive.
+ * Records that a message told a node that all slots below `below` are decided. The sender's own records are lost, but
+ * the acceptors' records of the votes that it counted may still arrive.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -13,7 +13,7 @@ export type ValueWithEvidence<Thing> = { readonly value: Thing; readonly origin:
 
 /** What the records show about an acceptor in one decree. */
 export type AcceptorHistory = {
-  /** The highest promise that the acceptor itself reported, including the ballots of accepted proposals. */
+  /** The highest promise that the acceptor itself reported. Accepting a proposal counts as promising its ballot. */
   promised: ValueWithEvidence<Ballot> | null;
   /** The accepted proposal with the highest ballot. */
   accepted: ValueWithEvidence<Proposal> | null;
@@ -342,10 +342,7 @@ const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ball
   `${labelOfOrigin(violations, origin)} promises ${violations.ballotText(ballot)} after ` +
   `it promised ${violations.ballotText(promised)}`;
 
-/**
- * Creates the evidence of a promise. If the record comes from the node that received the promise, `node` names the
- * acceptor.
- */
+/** Creates the evidence of a promise. If the record comes from the promise's receiver, pass the acceptor as `node`. */
 function promisedEvidence(
   violations: Violations,
   { value, origin }: ValueWithEvidence<Ballot>,

@@ -1,7 +1,7 @@
 /**
- * Checks the proposals and decisions of single decrees. The first part of the file is about agreement and integrity.
- * Agreement: no two decisions in one decree differ. Integrity: the decision of a node never changes, not even after a
- * restart.
+ * Checks the proposals and decisions of single-decree Paxos. The first part of the file is about agreement and
+ * integrity. Agreement: all decisions in one decree have the same value. Integrity: the decision of a node never
+ * changes, not even after a restart.
  */
 import { compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../violations.js';
@@ -212,13 +212,14 @@ export function judgeReceivedDecision(
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
 }
 
-// Safe-at: the promises that a proposer has received must allow its proposal. In some phase-1 quorum of them, either no
-// acceptor reports a proposal, or the report with the highest ballot has this value (Paxos Made Simple, P2c). A promise
-// that hides an accepted proposal is a violation, too, since the rule relies on true reports.
+// Safe-at (Paxos Made Simple, P2c): the promises that a proposer has received must allow its proposal. They must
+// contain a phase-1 quorum in which either no acceptor has accepted anything, or the accepted proposal with the highest
+// ballot has the proposed value. A promise that hides an accepted proposal is a violation, too, since the rule relies
+// on truthful promises.
 
 type PromiseMessage = Extract<Message, { type: 'promise' }>;
 
-/** Records a promise that the owner of the ballot received. */
+/** Records a promise that the ballot's proposer received. */
 export function recordReceivedPromise(
   violations: Violations,
   history: DecreeHistory,

@@ -75,8 +75,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Compares the disk of a restarted node with the steps that the node reported before. Nodes that have lost their
-   * first disk are left out.
+   * Compares the disk of a restarted node with the steps that the node reported before. Skips nodes that have lost
+   * their original disk.
    */
   #boot(record: StepRecord, boot: BootInput): void {
     const { node, incarnation } = record;
