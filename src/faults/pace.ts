@@ -15,8 +15,8 @@ export type Pace = {
   readonly baseDelayMaxMs: number;
   readonly timeScale: number;
   /**
-   * Delay of messages of the ring election, relative to the delay of other messages. A token passes a dozen nodes
-   * before anything is proposed. With the normal delay, the user would have to wait long for that.
+   * Factor for the delay of ring election messages. A token passes a dozen nodes before anything is proposed, which
+   * would keep the user waiting too long at the normal delay.
    */
   readonly electionDelayRatio?: number;
 };

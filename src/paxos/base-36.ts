@@ -4,10 +4,7 @@
  */
 import { update } from './update.js';
 
-/**
- * Parses up to eight base-36 digits without a sign. Returns NaN for anything else, since a single invalid character
- * makes the whole sum NaN.
- */
+/** Parses up to eight base-36 digits without a sign. Returns NaN for anything else. */
 function parseBase36(text: string, from: number, to: number): number {
   if (to <= from || to - from > 8) return Number.NaN;
   let number = 0;
@@ -39,7 +36,10 @@ export function formatBase36(number: number): string {
 /** The end of the number that `parseBase36Until` parsed last: the index of the character after it. */
 export const lastParsedNumber = { end: 0 };
 
-/** Parses up to eight base-36 digits that begin at `from` and end before `character`. Returns NaN for anything else. */
+/**
+ * Parses up to eight base-36 digits from index `from` on. The digits must be followed by the delimiter whose code is
+ * `character`. Returns NaN for anything else.
+ */
 export function parseBase36Until(character: number, text: string, from: number): number {
   const end = Math.min(text.length, from + 9);
   let number = 0;

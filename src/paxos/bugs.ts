@@ -1,7 +1,7 @@
 /**
- * Known bugs that can be switched on, one for each rule of the protocols. The gallery shows what each bug breaks, and
- * tests prove that the checker catches it. A bug breaks only its own rule. No machine has a bug unless its options name
- * it. Presets and `--quirk` call the bugs quirks.
+ * Known bugs that can be switched on, one for each rule of the protocols. The gallery (the catalogue of broken
+ * versions) shows what each bug breaks, and tests prove that the checker catches it. A bug breaks only its own rule. No
+ * machine has a bug unless its options name it. In presets and in `--quirk`, a bug is called a quirk.
  */
 import { type NodeId, nodeId } from './ballot.js';
 
@@ -85,8 +85,8 @@ export const logBugNames = [
 ] as const;
 
 /**
- * Bugs of the atomic broadcast, in the order of the gallery. A broadcast shares some rules with the log, and can also
- * have the bugs that break these rules.
+ * Bugs of the atomic broadcast, in the order of the gallery. Some bugs of the replicated log apply to the broadcast,
+ * too, because the two protocols share some rules.
  */
 export const broadcastBugNames = [
   // Bugs of configurations:

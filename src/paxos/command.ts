@@ -32,8 +32,8 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Maximum sum of `batchLengthOnWire` for messages that carry several texts (accept, promise, decisions). Such a message
- * fits in one datagram, with any characters.
+ * Size limit for a message with several batch texts (accept, promise, decisions), as the sum of their
+ * `batchLengthOnWire`. Within this limit the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;
 
@@ -158,8 +158,8 @@ export type CommandArrays = {
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;
 /**
- * A ring of the latest parsed texts. The columns are reused, so they are only valid until `cachedBatchesMax` other
- * texts have been parsed.
+ * A ring buffer of the latest parsed texts. Its arrays are reused, so a result of `parseCommands` is valid only until
+ * `cachedBatchesMax` other texts have been parsed.
  */
 const cachedBatches = Array.from(
   { length: cachedBatchesMax },
@@ -236,7 +236,9 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/** The text after the sequence number, cached because most results are equal to the previous one. */
+/**
+ * The last result and its formatted tail, `:length:result`. It is cached because most results equal the previous one.
+ */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {

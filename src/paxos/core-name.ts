@@ -1,6 +1,6 @@
 /**
- * Digest of the compiled protocol code, without comments and names. A recording contains the digest of the code that
- * wrote it. If a replay runs code with another digest, its steps may differ although there is no fault.
+ * Digest of the protocol code after minification, which removes comments and local names. A recording contains the
+ * digest of the code that wrote it. If a replay runs code with another digest, different steps need not mean a bug.
  */
 
 /** The digest of the protocol code. build.mjs replaces this name by the digest. */

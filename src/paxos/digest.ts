@@ -1,6 +1,7 @@
 /**
- * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. Digests
- * and other properties of long texts are cached, because a replica needs them several times in a row.
+ * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. For long
+ * texts, the digest and a few facts (such as whether the text is ASCII) are cached, because a replica needs them
+ * several times in a row.
  */
 
 const fnvBasis = 0x811c9dc5;
@@ -58,8 +59,8 @@ function propertiesOf(text: string): TextProperties {
 }
 
 /**
- * Computes and caches the properties of an ASCII text from its bytes. Returns null for any other text, or if the bytes
- * do not contain all of it.
+ * Computes and caches the `TextProperties` of an ASCII text from its bytes. Returns null if the text is not ASCII, or
+ * if the bytes hold only a part of it.
  */
 function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, end: number): CachedProperties | null {
   if (text.length !== end - start) return null;
@@ -74,8 +75,8 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 }
 
 /**
- * Size of the cache. A replica meets each batch several times in a row: as a proposal, as an accepted value and as a
- * decision. Nearly always it is even the same string in memory, so that comparing it is fast.
+ * Size of the cache. A replica needs the digest of each batch several times in a row: when the batch is proposed,
+ * accepted and decided. Lookups are fast, because it is nearly always the same string object.
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;

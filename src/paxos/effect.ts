@@ -16,8 +16,8 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election, unless the node has received an election message since the timer was set (`heard`
-   * counts these messages).
+   * Restarts the ring election, unless the node has received an election message since the timer was set. `heard` is
+   * the number of election messages that it had received by then.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
   /** The leader resends role or START messages to nodes that have not acknowledged them. */
@@ -77,8 +77,8 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor. Then nothing stops the first members from
-       * bootstrapping a new log under the same cluster id after all of them have lost their disks.
+       * Set if users start the nodes by hand, without a supervisor. In that case, if all initial members lose their
+       * disks, they can bootstrap a second log under the same cluster id.
        */
       readonly byHand?: true;
     }
@@ -124,8 +124,8 @@ export type Effect =
   /** A higher ballot preempted this node's ballot. */
   | { readonly type: 'preempted'; readonly decree: Decree; readonly ballot: Ballot; readonly by: Ballot }
   /**
-   * Phase 2 begins. The value is that of the highest-numbered proposal which the promises reported. `adoptedFrom` is
-   * the ballot of that proposal, or null if the proposer uses its own value.
+   * Phase 2 begins. If the promises reported proposals, the proposer adopts the value with the highest ballot, and
+   * `adoptedFrom` is that ballot. Otherwise it proposes its own value, and `adoptedFrom` is null.
    */
   | {
       readonly type: 'propose';
@@ -181,8 +181,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * Starts a pre-vote, unless this node has heard a leader since the timer was set. `heard` is the number of the timer.
-   * Only the latest timer counts.
+   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. Election timers are numbered
+   * (`heard`), and only the latest one counts.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -216,9 +216,9 @@ export type NonCheckpointRecord =
   /** In every slot below `decided`, the value that this node accepted is decided. */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * The first members, or the members that another replica reported to a joining node. In an atomic broadcast: the
-   * configuration that the acceptor persisted. If the record contains two configurations, the first one is the active
-   * one. Version 0.1.0 never wrote two.
+   * In a replicated log: the initial members, or the configurations that a joining node received. In an atomic
+   * broadcast: the configuration that the acceptor persisted. If a broadcast's record has two configurations, the first
+   * is the active one. Version 0.1.0 never wrote two.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -278,13 +278,13 @@ export type LogEffect =
       readonly leaving?: readonly NodeId[];
       readonly change?: string;
     }
-  /** The end of this replica's chat log: `lines` replace everything from line number `from` on. */
+  /** The replica's chat has changed: `lines` replace all lines from number `from` on. */
   | { readonly type: 'chat-log'; readonly from: number; readonly lines: readonly string[] }
   /** A client starts an operation. */
   | { readonly type: 'invoke'; readonly session: number; readonly sequence: number; readonly operation: string }
   /** A client received the result of an operation. */
   | { readonly type: 'respond'; readonly session: number; readonly sequence: number; readonly result: string }
-  /** The leader answered a read from the state below slot `index`, after a quorum confirmed its leadership. */
+  /** The leader answered a read, after a quorum confirmed its leadership. The read saw all slots below `index`. */
   | { readonly type: 'read-served'; readonly session: number; readonly sequence: number; readonly index: Slot };
 
 const logTimerTypes: ReadonlySet<string> = new Set<LogTimer['type']>([

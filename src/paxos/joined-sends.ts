@@ -11,7 +11,7 @@ import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 
 type SendEffect = Effect & { readonly type: 'send' };
-/** The latest message that can still be joined with a later one, and the size of its values or texts. */
+/** Locates the latest send that a later one may still be merged with. `bytes` is the size of its payload. */
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
@@ -49,8 +49,8 @@ export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POS
 }
 
 /**
- * Replaces a message that was joined with a later one. Placeholders are removed at the end, because positions must not
- * change before that.
+ * A placeholder for a send that was merged into a later one. Placeholders are removed only at the end, so that the
+ * indexes of the other effects stay valid until then.
  */
 const joinedSendPlaceholder: Effect = { type: 'leader-changed', ballot: null };
 

@@ -28,10 +28,10 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings that must be equal at all nodes, for digests and cluster ids. The window is one of them,
- * because it determines from which slot on new members vote. Batch size and snapshot interval may differ between nodes.
- * For these two settings, the text contains the numbers of version 0.1.0, so that disks and nodes of that version still
- * match.
+ * Serializes the settings that must be equal at all nodes, for digests and cluster ids. They include the window,
+ * because it determines the slot from which new members vote. Batch size and snapshot interval may differ between
+ * nodes. In their place the text has the constants of version 0.1.0 (64 and 1000), so that disks and nodes of that
+ * version still match.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 

@@ -8,9 +8,11 @@ import type { Effect, Input, PersistRecord } from './effect.js';
 /** What a client submits by itself. In each decree it submits `value`, or waits for a user if `value` is null. */
 export type ClientTask = {
   readonly value: string | null;
-  /** Index of the client's first proposer in the list of proposers, modulo the length of the list. */
+  /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
-  /** Delay after the START message, in milliseconds at full pace. */
+  /**
+   * Delay before the client begins, in milliseconds at full pace. For single decrees it counts from the START message.
+   */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */
   readonly workload?: Workload;
@@ -18,7 +20,7 @@ export type ClientTask = {
   readonly values?: ValuesPlan;
 };
 
-/** The given values, and then `count` numbers from 0 to 32,767 that depend on the seed. */
+/** The values that a client submits: first `given`, then `count` random numbers from 0 to 32,767, drawn with `seed`. */
 export type ValuesPlan = { readonly given: readonly string[]; readonly count: number; readonly seed: number };
 
 export type MachineOptions = {
@@ -54,6 +56,6 @@ export type Machine = {
   pendingWork?(): readonly string[];
 };
 
-/** Returns the sentences whose condition is true. */
+/** Takes pairs of a condition and a sentence, and returns the sentences whose condition is true. */
 export const trueSentences = (sentences: readonly (readonly [isSo: boolean, sentence: string])[]): readonly string[] =>
   sentences.flatMap(([isSo, sentence]) => (isSo ? [sentence] : []));

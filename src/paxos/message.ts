@@ -31,8 +31,8 @@ export type LogMessage =
   /**
    * Phase 1b: the proposals accepted from slot `from` on, in several parts if necessary. A promise counts once all
    * parts with the same `stateVersion` have arrived. It covers no slots below `compactedBelow`, because the acceptor
-   * has compacted these. In an atomic broadcast, all proposers receive the promise, and `to` is the disk of the
-   * proposer that it is for.
+   * has compacted them. In an atomic broadcast, all proposers receive the promise, and `to` is the disk id of the
+   * proposer that sent the prepare.
    */
   | {
       readonly type: 'slot-promise';
@@ -68,8 +68,8 @@ export type LogMessage =
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * Leader to all replicas. `nonce` is new in each round, so a reply proves that this ballot still led when the round
-   * began.
+   * Leader to all replicas. Each round of heartbeats has a new `nonce`. A reply with that nonce proves that its sender
+   * had promised no higher ballot when the round began.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
   /** Reply to a heartbeat. A replica also sends this message with nonce 0 when it has taken a snapshot. */
@@ -119,7 +119,7 @@ export type LogMessage =
     }
   /**
    * A node that does not know the members asks for them. The datagram's header contains the node's disk id. A replica
-   * with members also sends this message, to learn from the reply whether the other replica has the same log.
+   * that does know the members also sends `join`: the reply shows whether the other replica has the same log.
    */
   | { readonly type: 'join' }
   /**
@@ -135,10 +135,10 @@ export type LogMessage =
 /** The state versions of two starts of a node differ by at least this number. */
 export const stateVersionsPerStart = 1 << 20;
 
-// Messages of the atomic broadcast. The broadcast also uses slot-prepare, slot-promise, slot-accept, slot-rejected,
-// heartbeat, catch-up and decisions of the log. Each message goes to a whole multicast group. Nodes do not know each
-// other beforehand. An acceptor chooses a random disk id at its first start, and a configuration lists the acceptors of
-// a run by these ids.
+// Messages of the atomic broadcast. It also uses these messages of the replicated log: slot-prepare, slot-promise,
+// slot-accept, slot-rejected, heartbeat, catch-up and decisions. Each message goes to a whole multicast group, since
+// nodes do not know each other beforehand. An acceptor chooses a random disk id at its first start, and configurations
+// list acceptors by these ids.
 
 export type BroadcastMessage =
   /**
@@ -214,8 +214,8 @@ export type RoleLists = {
 };
 
 /**
- * Messages of the ring election, and of the elected node to all others. The election only starts the run: no rule of
- * Paxos depends on it.
+ * Messages of the ring election, and the announcements of its winner. The election only starts the cluster's work: no
+ * rule of Paxos depends on it.
  */
 export type ElectionMessage =
   | { readonly type: 'token'; readonly election: number; readonly candidate: NodeId; readonly hops: number }

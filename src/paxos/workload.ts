@@ -1,7 +1,7 @@
 /** The operations that a client of a log generates by itself. */
 
 export type Workload =
-  /** Each lane sends its operations one after another. It waits for the result, then pauses. */
+  /** Each lane is a list of operations that run one at a time: send, wait for the result, pause. */
   | {
       readonly type: 'lanes';
       readonly lanes: readonly (readonly string[])[];

@@ -30,10 +30,7 @@ export const mayBeMember = (node: NodeId, acceptorsMax: number): boolean =>
 export const isMember = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk === disk);
 
-/**
- * Whether the votes of this node with this disk count. Only votes of members count, unless a bug lets a node vote with
- * a new disk.
- */
+/** Whether votes from this node and disk count. Only members vote, except with the bug `wiped-member-votes`. */
 export const mayVote = (configuration: Configuration, node: NodeId, disk: string, bugs: Bugs): boolean =>
   isMember(configuration, node, disk) || (bugs.has('wiped-member-votes') && hasOtherDisk(configuration, node, disk));
 

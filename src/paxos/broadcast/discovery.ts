@@ -1,7 +1,7 @@
 /**
  * Discovery: how a proposer learns which acceptors are running, and when it campaigns. The proposer probes the
  * acceptors regularly. From their answers it forms the first configuration, or adds an acceptor that came late. It
- * campaigns if a quorum hears no leader. Nothing in this file raises a ballot.
+ * campaigns if a quorum hears no leader. Probes never raise a ballot.
  */
 import { compareBallots, isSameBallot, type NodeId, type Slot } from '../ballot.js';
 import { type Effect, setTimer } from '../effect.js';
@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // The first status from a disk counts only if it answers a probe that this proposer has sent since it started. Any
-  // other status may be old.
+  // A status that answers none of this proposer's probes may be old. So it counts only if the proposer already has a
+  // status from this disk.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -87,9 +87,9 @@ export function handleAcceptorStatus(
 }
 
 /**
- * Marks an acceptor that hears this leader as active. The leader cannot rely on votes for this, because it receives
- * none while it has no proposals. If the acceptor started late and has not promised the ballot yet, the leader sends it
- * a prepare, so that it can vote. This prepare only covers slots without a proposal.
+ * Counts an acceptor for check-quorum if its status says that it hears this leader. Votes alone would not do, because
+ * an idle leader receives none. An acceptor that started late has not promised this ballot and cannot vote yet. The
+ * leader sends it a prepare for the slots from `nextSlot` on.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -234,9 +234,9 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// How a proposer chooses the next configuration. Safety does not depend on this choice, because acceptors make sure
-// that no member is lost (see configurations.ts). The choice only ensures progress: every running acceptor becomes a
-// member, unless the configuration contains its id with another disk.
+// How a proposer chooses the next configuration. Safety does not depend on this choice, because acceptors refuse a
+// configuration that drops a member (see configurations.ts). The choice only ensures progress: every running acceptor
+// becomes a member, unless its node id is already listed with another disk.
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -255,8 +255,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // `last` may be the number of a later configuration that never became active. Acceptors that persisted that
-  // configuration accept only higher numbers, so the next configuration gets a higher number.
+  // `base` can stay only if no acceptor has persisted a higher number (`last`). An acceptor that has done so refuses
+  // lower numbers, even if that configuration never became active. Then the next configuration gets `last + 1`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null

@@ -204,7 +204,7 @@ function becomeLeader(proposer: Proposer, campaign: Campaign, effects: Effect[])
   effects.push(setTimer({ type: 'lead', ballot, attempt: 0 }, broadcastTimerWaits.lead, 0));
 }
 
-/** Proposes as many values as the window allows. */
+/** Proposes in as many slots as the window allows. */
 export function proposeNext(proposer: Proposer, leader: Leader, effects: Effect[]): void {
   const { logSettings } = proposer;
   const { inFlight, ballot } = leader;

@@ -127,11 +127,13 @@ export type Campaign = {
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /** The accepted proposal with the highest ballot in each slot, as far as complete promises report one. */
   readonly proposalsToAdopt: Map<Slot, Proposal>;
-  /** One above the highest reported slot. */
+  /** One above the highest slot that a promise reported. */
   endSlot: Slot;
   /** Ticks since the last answer. */
   ticksWithoutAnswer: number;
-  /** Number of additional ticks to wait, because answers to probes were late by this number of ticks. */
+  /**
+   * Ticks that are added to the campaign's timeout on a slow network: the time that a probe's answer takes to arrive.
+   */
   readonly extraWaitTicks: number;
 };
 
@@ -299,8 +301,8 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an additional probe because of a message, but only one in each tick. All proposers receive the answers, so two
- * of them could otherwise trigger each other's probes forever.
+ * Sends an extra probe in reaction to a message, at most once between two timer ticks. Without this limit, two
+ * proposers could trigger each other's probes forever, because all proposers receive the answers.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;
@@ -319,7 +321,9 @@ export function sendPrepare(
   effects.push(sendToGroup(groupMembers, 'acceptors', { type: 'slot-prepare', ballot, from, configuration }));
 }
 
-/** Nonce 0 is reserved for regular status reports, which answer no probe. */
+/**
+ * Returns the nonce of a probe. If it happens to be 0, its answers look like unrequested statuses and are not matched.
+ */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 
 /**

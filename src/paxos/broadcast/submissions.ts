@@ -15,7 +15,7 @@ import { groupOf } from '../groups.js';
 import { update } from '../update.js';
 import { createCommandPosition, moveToNextCommand } from '../command.js';
 
-/** Handles submitted values. Returns the state of the leader if there are new values to propose, and otherwise null. */
+/** Handles submitted values. Returns the `Leader` if it now has new values to propose, otherwise null. */
 export function handleSubmit(
   proposer: Proposer,
   from: NodeId,
@@ -36,7 +36,7 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // Ignores a text that is too long for one slot. Acceptors could accept it, but it would not fit in a promise.
+  // A batch text that is too long for one slot is ignored. It might fit in an accept, but not in a later promise.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||

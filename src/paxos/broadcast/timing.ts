@@ -8,7 +8,7 @@ import type { TimerWait } from '../timing.js';
 import { idInGroup, type MulticastSettings } from '../groups.js';
 
 export const broadcastTimerWaits = {
-  /** The wait of a client before it sends a single value, so that several values can share a message. */
+  /** How long a client waits for more values before it sends a message that is not full. */
   submitDue: { minMs: 2, maxMs: 5, growthPercent: 100, ceilingMs: 5 },
   submitResend: { minMs: 50, maxMs: 80, growthPercent: 125, ceilingMs: 200 },
   lead: { minMs: 40, maxMs: 60, growthPercent: 100, ceilingMs: 60 },
@@ -51,15 +51,15 @@ export const checkQuorumTicks = 12;
 /** Converts a delay of `lag` probes to ticks of a candidate or leader. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
-/** Number of ticks between two probes of a leader. */
+/** A leader probes the acceptors once in this number of ticks. */
 export const ticksPerProbe = 8;
 /**
- * After this number of ticks without a message, a learner drops its undecided slots. If it knows no decision of the
- * run, it leaves the run.
+ * Timeout of a learner, in ticks. After this long without a proposal or vote, it drops its undecided slots. After this
+ * long without a message from an acceptor, it forgets its configuration, unless it has learned a decision.
  */
 export const silentTicksMax = 20;
 
-/** Maximum number of undelivered slots that a learner keeps. It requests later ones when their turn comes. */
+/** Maximum number of undelivered slots that a learner keeps. It ignores later slots, and requests them afterwards. */
 export const pendingSlotsMax = 1_024;
 /** Maximum number of proposed values that a learner keeps for one slot, until it knows which one is chosen. */
 export const candidatesPerSlotMax = 4;
@@ -110,7 +110,7 @@ export const valueLengthMax = (multicast: MulticastSettings): number =>
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */
   ticks: number;
-  /** Number of consecutive answers that took fewer ticks. */
+  /** Number of consecutive answers that arrived in fewer than `ticks` ticks. */
   earlyReplies: number;
 };
 

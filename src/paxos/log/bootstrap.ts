@@ -1,19 +1,19 @@
 /**
- * Bootstrap: how a replica learns who the members are. The seed (the lowest first member) creates the first
- * configuration. All other replicas ask for the members until a member answers. A replica that asks cannot vote yet,
- * because only commands in the log add members.
+ * Bootstrap: how a replica learns who the members are. The settings list the initial members, and the one with the
+ * lowest id is the seed, which creates the first configuration. All other replicas send `join` until a member answers.
+ * Joining gives a replica no vote: only commands in the log add members.
  *
- * The seed must never create a second log beside an existing one. So it first proves that no first member knows any
- * members. The seed asks all first members in two rounds. It goes on only if each of them answers "none" in both
- * rounds, from the same disk. A disk never forgets the members that it knows, so an answer "none" in the second round
- * also holds for the time before. This proves that at the moment between the two rounds no first member knew any
- * members. Answers to an earlier start of the seed do not count.
+ * The seed must never create a second log beside an existing one. So it first proves that no initial member knows a
+ * configuration. It probes all of them in two rounds, and goes on only if each answers `bootstrap-empty` in both
+ * rounds, from the same disk. A disk never forgets a configuration, so a disk that is empty in the second round was
+ * empty before, too. So all these disks were empty at one moment: between the two rounds. Answers to probes from before
+ * a restart of the seed do not count.
  *
- * A `join` message does not prove that its sender knows no members, because the message may be old. Any message that
- * only members send proves that a cluster exists. If the seed is the only first member, replicas that joined later may
- * still have the log. So the seed asks those replicas twice, and bootstraps only if none of them answers.
+ * A `join` message does not prove that its sender's disk is empty, because the message may be old. Any message that
+ * only members send proves that a cluster exists. If the seed is the only initial member, replicas that joined later
+ * may still have the log. So the seed asks those replicas twice, and bootstraps only if none of them answers.
  *
- * These functions are pure. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
+ * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. Once a result contains
  * configurations, the replica starts its work with them.
  */
@@ -27,7 +27,7 @@ import { type LogSettings, replicasOf } from '../log-settings.js';
 import { memberOf } from './membership.js';
 import { ignoreMessage, type Replica } from './state.js';
 
-/** A round in which the seed asks all other first members whether they know any members. */
+/** A round of probes: the seed asks all other initial members whether they already know the membership. */
 type BootstrapProbe = {
   /** A random number that is new each time the seed starts. */
   readonly startNonce: number;
@@ -53,7 +53,7 @@ export type Bootstrap = {
 
 export type BootstrapResult = {
   readonly effects: Effect[];
-  /** The members if this node has just learned who they are, otherwise null. One of the `effects` persists them. */
+  /** The configurations that this node has just learned, or null. One of the `effects` persists them. */
   readonly configurations: readonly MemberConfiguration[] | null;
 };
 
@@ -149,7 +149,7 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   return { effects, configurations: null };
 }
 
-/** Message types that a replica also sends while it does not know the members. */
+/** Message types that a replica may send before it knows the members. They do not prove that a cluster exists. */
 const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
   'join',
   'bootstrap-probe',
@@ -159,8 +159,8 @@ const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Records the sender's disk. A message that only members send proves that a cluster exists, so the seed then no longer
- * bootstraps.
+ * Records the sender's disk id. If the message is of a type that only members send, a cluster exists already, and the
+ * seed gives up creating one.
  */
 export function observeReplicaMessage(
   bootstrap: Bootstrap,
@@ -177,11 +177,11 @@ export function observeReplicaMessage(
   return { effects: [reportBlocked(bootstrap)], configurations: null };
 }
 
-/** Returns the other first members that have not answered in this round. */
+/** Returns the other initial members that have not answered in this round. */
 const membersWithoutReply = ({ self, logSettings, probe }: Bootstrap): NodeId[] =>
   logSettings.members.filter((member) => member !== self && !probe.emptyDiskByNode.has(member));
 
-/** Bootstraps as soon as each first member has sent any message. Only a bug uses this. */
+/** Creates the cluster as soon as each initial member has sent any message. Only the bug `founds-twice` does this. */
 function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
   const { self, logSettings, mayBootstrap, diskByNode } = bootstrap;
   const isComplete = logSettings.members.every((member) => member === self || diskByNode.has(member));
@@ -256,13 +256,13 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity: whether another replica has the same log. This matters only if the nodes are started by hand. If all
-// first members lose their disks, they bootstrap a new log with the same cluster id. Replicas that joined the old log
-// may still be running, know its decisions, and even lead there.
+// Log identity: whether another replica has the same log. This matters only if users start the nodes by hand, without a
+// supervisor. If all initial members then lose their disks, they bootstrap a new log with the same cluster id. Replicas
+// that joined the old log may still be running, know its decisions, and even lead it.
 //
-// The disks of the first members identify a log. So each replica keeps configuration 0 forever and sends it in reply to
-// `join`. Until that reply arrives, no ballot, promise, vote or decision of the other replica counts. Otherwise its
-// ballots could look valid, because a client may have added that replica's disk as a member here.
+// A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
+// it in reply to `join`. Until that reply arrives, the other replica's ballots, promises, votes and decisions are
+// ignored. Checking membership would not be enough, because a client may have added that replica's disk to this log.
 
 /** The reason why messages of a replica with another log are ignored. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -306,8 +306,8 @@ export function isFromSameLog(
 }
 
 /**
- * Asks all other replicas as soon as this replica knows its members, so that the first campaign need not wait for the
- * replies.
+ * Sends `join` to all other replicas, whose replies show whether they have the same log. Called as soon as this replica
+ * knows the members, so that its first campaign need not wait for these replies.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -342,9 +342,10 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether both replicas have the same log; null if this is unknown. Configurations with the same number must have the
- * same members in both logs. There may be no common number, since disks of version 0.1.0 may have forgotten the first
- * configurations. This replica then trusts another replica whose configurations are all later.
+ * Whether both replicas have the same log, or null if this is unknown. In the same log, configurations with the same
+ * number have the same members. The two lists may share no number, since disks written by version 0.1.0 may lack the
+ * earliest configurations. In that case the other replica is trusted if all its configurations are later than this
+ * replica's.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -384,10 +385,10 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether a replica that does not know the members may adopt them from this reply. If the nodes are started by hand, a
- * first member adopts them only from a replica that has been a member itself. A replica that only joined the old log
- * may still be running after all first members have lost their disks. Then the first members must bootstrap a new log,
- * so none of them may join the old one.
+ * Whether a replica that does not know the members may adopt them from this reply. If the nodes are started by hand, an
+ * initial member trusts only a sender that is, or was, a member itself. The reason: after all initial members have lost
+ * their disks, a non-voting replica of the old log may still be running. The initial members must then bootstrap a new
+ * log instead of joining the old one.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -411,8 +412,8 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disks that `members add` may use. Disks of replicas with another log are left out, because such a member
- * would never vote. Includes this replica's own disk, because a removed leader may be added again.
+ * Returns the disk ids that `members add` may use. Replicas that belong to a different log are left out, because they
+ * would never vote in this one. This replica's own disk is included, because a removed leader may be added again.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

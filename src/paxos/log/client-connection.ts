@@ -8,8 +8,8 @@ import type { TimerWait } from '../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../command.js';
 
 /**
- * The timer for resends. An operation is resent after two ticks without a result, because a result could not arrive
- * much earlier.
+ * The interval (one tick) of the resend timer. An operation is resent after two ticks without a result, since a result
+ * could not arrive much sooner.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
@@ -101,8 +101,8 @@ export function sendOperations(
 }
 
 /**
- * Replaces each operation's text by a slice of the sent text. V8 would otherwise keep the many small parts that the
- * text was joined from, for thousands of operations.
+ * Replaces each operation's string by a slice of the sent text, to save memory. These strings were built by
+ * concatenation, and V8 would otherwise keep all their small pieces, for thousands of operations.
  */
 function sliceOperationTexts(commands: string, written: readonly Operation[], ends: readonly number[]): void {
   for (let index = 0; index < written.length; index++) {

@@ -343,7 +343,7 @@ export function generateOperation(
   }
 }
 
-/** The common parts of a session's operations, cached because usually only one session generates a load. */
+/** Text prefixes for the operations of one session. One entry is enough: usually only one session generates load. */
 let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
 
 function operationPartsOf(session: number): typeof cachedOperationParts {

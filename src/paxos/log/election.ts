@@ -3,15 +3,17 @@
  *
  * 1. Election timeout: a replica that hears no leader until this timeout starts a pre-vote.
  * 2. Pre-vote: it asks the other members whether they hear a leader. This raises no ballot.
- * 3. Campaign: if a phase-1 quorum hears none, it sends a prepare with a new, higher ballot (Raft: requests votes).
+ * 3. Campaign: if a phase-1 quorum hears no leader, it sends a prepare with a new, higher ballot (Raft: requests
+ *    votes).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, it leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies to it for an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot stops and follows that ballot.
  * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. It resumes
  *    if it cannot win a new election and no other replica has won one.
  *
- * Terms: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately Complex). A
- * member is a node with a certain disk, because a node whose disk was wiped has forgotten its promises.
+ * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
+ * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
+ * promises.
  */
 import {
   type Ballot,
@@ -153,7 +155,7 @@ export function handlePreVoteReply(
   const member = configuration === null ? null : memberOf(configuration, from, disk);
   const { preVote, suspendedLeader } = leadership;
   if (preVote === null || member === null) return;
-  // A reply to an earlier pre-vote is late. A longer election timeout gives the next replies more time.
+  // This reply belongs to an earlier pre-vote, so replies are slow. A longer election timeout gives them more time.
   if ((preVote.nonce - nonce) >>> 0 < preVoteReplyAgeMax && preVote.nonce !== nonce)
     leadership.electionBackoff = preVote.electionBackoff + 1;
   if (preVote.nonce !== nonce) return;
@@ -220,7 +222,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
   return scout;
 }
 
-/** Sends a prepare to all members without a complete promise. Returns false if there are no such members. */
+/** Sends a prepare to each member whose promise has not fully arrived. Returns false if there is no such member. */
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
@@ -289,8 +291,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot in which reported values may still be adopted. In earlier slots this leader has made its
- * proposals, which never change at one ballot.
+ * Returns the first slot in which a value from a promise may still be adopted. The leader has already proposed in the
+ * earlier slots, and must not change these proposals at the same ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -306,8 +308,8 @@ function adoptReportedProposal(replica: Replica, scout: Scout, slot: Slot, propo
 // Steps 4 and 5: becoming leader, and check-quorum.
 
 /**
- * Makes the candidate leader if a phase-1 quorum of the current members has promised. Called for each promise, and
- * after decisions, because these can change the members. Returns true if the replica has just become leader.
+ * Makes this candidate the leader if a phase-1 quorum of the current members has promised. Called for each promise, and
+ * after decisions, because a decision can change the members. Returns true if the replica has just become leader.
  */
 export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[]): boolean {
   const configuration = currentConfiguration(replica);
@@ -365,9 +367,9 @@ export function recordHeartbeatReply(
  * Check-quorum: the leader steps down when no phase-2 quorum has replied since the last check. Its heartbeats stop, so
  * that replicas which do reach a quorum can elect another leader.
  *
- * The leader also steps down in two cases in which it cannot propose anything. First, a membership change requires
- * promises from a phase-1 quorum of the new members, and the leader lacks these promises at two checks in a row.
- * Second, other replicas have compacted slots that the leader misses, and none of them sends it a snapshot.
+ * The leader also steps down in two cases in which it cannot propose anything. First: after a membership change, no
+ * phase-1 quorum of the new members has promised, at two checks in a row. Second: the leader lacks slots that other
+ * replicas have compacted, and no replica sends it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
@@ -428,9 +430,9 @@ export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, ef
 }
 
 /**
- * Steps down if another replica reports a decision at a higher ballot. Safety depends on this. When a heartbeat says
- * "decided below slot k", followers apply the values that they accepted at the leader's ballot. In the reported slot
- * that could be wrong, because another value may have been chosen at the higher ballot.
+ * Steps down if another replica sends a decision with a higher ballot. Safety depends on this. The higher ballot may
+ * have chosen a value other than this leader's in that slot. If the leader went on, its heartbeat would say "decided
+ * below slot k", and followers would apply the value that they accepted from this leader.
  */
 export function stepDownIfDecisionsPreempt(
   replica: Replica,
@@ -445,9 +447,9 @@ export function stepDownIfDecisionsPreempt(
 }
 
 /**
- * Steps down if this leader has a proposal in flight below `slot`. It is called before a snapshot of these slots is
- * installed. Safety depends on this, too. A snapshot contains no ballots, so the leader cannot tell whether its own
- * value was chosen, and its next heartbeat would claim that it was.
+ * Steps down if this leader has a proposal in flight below `slot`. Called before a snapshot of these slots is
+ * installed. Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its own value
+ * was chosen, yet its next heartbeat would tell followers to apply that value.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;
@@ -484,8 +486,8 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * Ends the wait for pre-vote replies, so that a suspended leader may resume. Later replies still count until the
- * election timeout starts another pre-vote.
+ * Ends the wait for pre-vote replies, so that a suspended leader may resume. Replies that arrive later still count,
+ * until the election timeout starts the next pre-vote.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;

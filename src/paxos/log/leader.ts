@@ -64,8 +64,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 }
 
 /**
- * Proposes in as many slots as the window, the promises and the waiting commands allow. The value is the one that a
- * promise reported, a no-op in a gap, or the next batch.
+ * Proposes in as many slots as the window, the promises and the waiting commands allow. Each slot gets the value that a
+ * promise reported for it, or else a no-op if the slot is a gap, or else the next batch of commands.
  */
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
@@ -150,9 +150,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a gap: a slot without a proposal below slots with proposals. Without a value there, nothing above it could be
- * applied. The leader proposes a no-op if it sees the same gap at two heartbeats in a row. That is safe, because it has
- * proposed nothing else there at this ballot.
+ * Fills a gap: a slot that the leader has skipped, and that keeps all later slots from being applied. If the same gap
+ * exists at two heartbeats in a row, the leader proposes the next batch in it, or a no-op if no command waits. That is
+ * safe, because the leader has proposed nothing else in that slot at this ballot.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;

@@ -1,6 +1,7 @@
 /**
- * Learner: records which slots are decided. A decision comes from counted votes, from another replica, or from the
- * leader. The leader says "all slots below k are decided", so the values that were accepted at its ballot are decided.
+ * Learner: records which slots are decided. It learns a decision in one of three ways: it counts the votes, another
+ * replica sends the decision, or the leader says "all slots below k are decided". In the last case, the decided values
+ * are those that this replica accepted at the leader's ballot.
  */
 import {
   type Ballot,
@@ -36,8 +37,8 @@ import { countFittingBatches } from '../command.js';
 
 /**
  * Records decisions that a leader's message implies. The leader of `ballot` says that all slots below `decided` are
- * decided, so the values that this replica accepted at that very ballot are decided. A value accepted at another ballot
- * may have lost.
+ * decided, so in these slots, a value that this replica accepted at exactly that ballot is the decided one. A value
+ * accepted at another ballot might not be.
  */
 export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: Slot, effects: Effect[]): void {
   const { learner, acceptor } = replica;
@@ -228,8 +229,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
 }
 
 /**
- * Sends as many decisions as fit in one datagram, possibly none. Even a message without decisions is useful, because it
- * says up to which slot this replica knows any values.
+ * Sends as many decisions as fit in one datagram, possibly none. Even an empty reply is useful, because its `endSlot`
+ * tells the receiver how far the log extends.
  */
 export function sendDecisions(replica: Replica, to: NodeId, from: Slot, effects: Effect[]): void {
   const { learner, acceptor } = replica;

@@ -1,12 +1,12 @@
 /**
- * When a leader proposes a membership change, and when it answers the client.
+ * Decides when a leader proposes a membership change, and when it answers the client.
  *
- * Proposing: the new members alone decide all slots from the change on, including the next change. If too few of them
- * are running, the cluster never decides again. So the leader first needs replies from both quorums of the new members.
- * They must reply to a heartbeat that was sent when a slot was already free for the change. Earlier replies do not
- * prove that the members are still running, because the leader's process may have been paused since then without
- * knowing it. If too few members reply at all, the leader reports which ones are silent, and the client resends its
- * request.
+ * Proposing: once a change takes effect, only the new members decide slots, including any further change. If too few of
+ * them are running, the cluster never decides again. So the leader first needs heartbeat replies from enough new
+ * members to form a phase-1 and a phase-2 quorum. Only heartbeats sent after a slot became free for the change count.
+ * Older replies do not prove that the members are still running, because the leader's process may have been paused
+ * since. If too few members reply at all, the leader emits a `blocked` effect with the silent ones, and the client
+ * resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -33,8 +33,8 @@ const missedHeartbeatsMax = 4;
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the batch with the pending change, to be proposed in the next free slot. The result is null if the change
- * cannot be proposed now. The change stays pending only while the leader waits for a reply.
+ * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. A
+ * change that still needs heartbeat replies stays pending. In all other cases `pendingChange` is cleared.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -50,8 +50,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one change is allowed at a time. Otherwise the second one would depend on members that the first one removes.
-  // This check walks over all slots in flight, so it is skipped while replies are missing.
+  // Only one change may be in progress, or the second could depend on members that the first removes. The check visits
+  // every slot in flight, so it is skipped while the change still waits for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // An invalid change is proposed, too, because its result in the log tells the client the reason.
   if (after === null) return formatCommand(command);
@@ -73,8 +73,8 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether too few of the new members have replied to any recent heartbeat, so that waiting makes no sense. A member may
- * leave up to `missedMax` heartbeats unanswered, because the replies of a distant member arrive late.
+ * Whether too few of the new members are active to form both quorums, so that waiting for their replies is pointless. A
+ * member is active if it has missed at most `missedMax` heartbeats, since replies from far away arrive late.
  */
 function lacksActiveMembers(
   leader: Leader,
@@ -135,9 +135,10 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completion. When a client learns that a change is done, users may switch off the removed members. The new members
-// must then be able to lose as many disks as their quorums allow. So the leader answers only once enough new members
-// have applied all slots before the change. Until then the leader reports which members lack these slots.
+// Completion. Once the client learns that a change is done, users may switch off the removed members. By then the new
+// members must hold enough copies of the log to survive the loss of as many disks as their quorums tolerate. So the
+// leader answers only once enough new members have applied all slots before the change. Until then, a `blocked` effect
+// names the members that lack these slots.
 
 /** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
 export function recordFollowerStatus(

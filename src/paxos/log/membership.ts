@@ -17,7 +17,7 @@ export type Membership = {
    * cannot learn the log from its beginning. The list is never changed in place, because messages contain it.
    */
   configurations: readonly MemberConfiguration[];
-  /** Number of times that each node was added, so that each membership gets a new member id. */
+  /** Number of times that each node was added. Each addition gives the node a new member id. */
   readonly additionCountByNode: Map<NodeId, number>;
 };
 
@@ -34,9 +34,9 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`. The replica has applied all slots below `applied`. The result is null
- * if the replica has dropped the configuration, or if `slot` is so far ahead that commands before it may still change
- * the members.
+ * Returns the configuration that votes on `slot`, for a replica that has applied all slots below `applied`. Returns
+ * null if the replica has dropped that configuration, or if `slot` is a whole window ahead: an unapplied slot might
+ * still change its members.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -79,8 +79,8 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
 }
 
 /**
- * Parses the result of a membership change, and returns the slot from which the new members vote. The result is null if
- * the change was invalid.
+ * Extracts N from "members ... from slot N on", the result of a successful membership change. The new members vote from
+ * slot N on. Returns null for the result of an invalid change.
  */
 export function firstSlotOfChange(result: string): Slot | null {
   const [, slot] = /^members .* from slot (\d+) on$/.exec(result) ?? [];
@@ -107,8 +107,8 @@ export function configurationsFrom({ configurations }: Membership, slot: Slot): 
 }
 
 /**
- * Returns the reason why a change is invalid, or null. All replicas must return the same reason, so the function uses
- * nothing that only some replicas may have dropped.
+ * Returns the reason why a change is invalid, or null. All replicas must return the same reason, so the function must
+ * not use old configurations, which some replicas have already dropped.
  */
 function invalidChangeReason(base: MemberConfiguration, { add, remove, quorums }: MembershipChange): string | null {
   const isMember = (node: NodeId): boolean => base.members.some((member) => member.node === node);
@@ -272,7 +272,7 @@ export function parseMembershipChange(operation: string): ParsedChange {
 
 /**
  * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Clients do
- * this before they send the command, since earlier versions of a replica refuse names. Other text stays as it is.
+ * this before they send the command, since replicas of earlier versions refuse names. Other text stays as it is.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;

@@ -20,7 +20,7 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // A decision that another replica reported wins over the accepted value, which may not have been chosen.
+    // A decision record takes precedence over the accepted value, which might not be the chosen one.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -120,7 +120,7 @@ function leadershipEffects({ leader, scout, leadership }: Replica): Effect[] {
 
 // Unfinished work. Simulations check that there is none once all faults have ended and every request is answered.
 
-/** Returns sentences without a full stop. */
+/** Lists the unfinished work of a replica, as sentences without a full stop. */
 export function pendingWorkOfReplica(replica: Replica): readonly string[] {
   const { leader, learner, snapshots, leadership, membership } = replica;
   const { appliedBelow, peersDecidedBelow, decided } = learner;

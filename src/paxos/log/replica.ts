@@ -397,7 +397,7 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // These slots are decided and compacted here, so the proposer must learn the decisions.
+  // The leader proposes in slots that this replica has already compacted, so it must have missed their decisions.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }
@@ -430,7 +430,7 @@ function handleRejected(
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) stepDownIfPreempted(replica, promised, slot, effects);
 }
 
-/** Follows a ballot that this acceptor has promised, unless it is this replica's own. */
+/** Follows the leader of a ballot that this replica has just promised, unless the ballot is its own. */
 function followBallot(replica: Replica, ballot: Ballot, slot: Slot, effects: Effect[]): void {
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) return;
   stepDownIfPreempted(replica, ballot, slot, effects);
@@ -447,8 +447,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // This replica must not follow the ballot. It may still catch up, because the slots below `decided` are decided, no
-    // matter which node reports this.
+    // The sender does not own this ballot, so this replica must not follow it. Catching up is still safe: the slots
+    // below `decided` are decided, no matter which node says so.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -506,14 +506,14 @@ function learnDecisions(
   const isNews = handleDecisions(replica, message, effects);
   if (isNews) applyAndPropose(replica, effects);
   persistDecidedBelow(replica, effects);
-  // Only new decisions lead to another request. If duplicates led to requests, too, each duplicate would double the
-  // traffic.
+  // Requests more only if the reply contained new decisions. Otherwise each duplicated reply would start its own chain
+  // of requests.
   if (isNews) requestCatchUpIfBehind(replica, from, effects);
 }
 
 // Bootstrap: members that this replica learns or reports.
 
-/** Carries out the result of the bootstrap. If it contains members, the replica starts its work. */
+/** Appends the effects of a bootstrap step. If the step has learned the members, the replica adopts them and starts. */
 export function applyBootstrapResult(
   node: LogNode,
   { effects: bootstrapEffects, configurations }: BootstrapResult,
@@ -535,8 +535,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether the reported configurations contain what this replica needs to start. That is any configuration if it knows
- * none, or the first one if it only knows later ones.
+ * Whether a `join-reply` has a configuration that this replica still needs. A replica that has had no reply yet needs
+ * any configuration. A replica that has only received later configurations needs configuration 0.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -144,7 +144,7 @@ type SnapshotPart = LogMessage & { readonly type: 'snapshot' };
  * once could all be lost together.
  */
 const partsInFlightMax = 4;
-/** After this number of requests without a new part, the replica gives up this source and asks other replicas. */
+/** After this number of requests without a new part, the replica abandons the transfer and asks other replicas. */
 const unansweredRequestsMax = 6;
 
 /** Records a part. `applied` is the slot below which this replica has applied everything. */
@@ -161,8 +161,8 @@ export function recordSnapshotPart(
     fetch.from = from;
     return addPart(fetch, part, text, false);
   }
-  // If the source has replaced its snapshot by a newer one, the transfer starts again with the newer one. Offers from
-  // other replicas are ignored during a transfer.
+  // If the sending replica now has a newer snapshot, the transfer restarts with that one. A different snapshot from any
+  // other replica is ignored during a transfer.
   const isOvertaken = from === fetch.from && slot > fetch.slot;
   return isOvertaken ? addPart(startFetch(from, message), part, text, true) : unchangedFetchResult(fetch);
 }

@@ -1,7 +1,7 @@
 /**
  * Snapshots and log compaction. A replica takes a snapshot after every `snapshotEvery` slots, or installs one that it
- * has fetched. Then it drops old slots. Installing a snapshot never changes the promise, nor values accepted from the
- * snapshot's slot on.
+ * has fetched. Then it drops old slots. Installing a snapshot keeps the acceptor's promise, and the values that it
+ * accepted in slots after the snapshot.
  */
 import { maxSlot, type NodeId, type Slot, slotPlus, compareBallots, type Proposal } from '../ballot.js';
 import { type Effect, type LogRecord, persist, send, type NonCheckpointRecord } from '../effect.js';
@@ -266,10 +266,10 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 
 // Log compaction: which slots an acceptor may drop.
 //
-// Dropping a slot never breaks safety, because a promise says which slots it does not cover, and no leader proposes
-// there. But if all members dropped a decision, no replica could learn it any more. So a slot is dropped only once
-// every phase-1 quorum contains a member that has it in a snapshot on disk. That takes n - phase1 + 1 members, which is
-// f + 1 for majorities of 2f + 1. This number is never more than a phase-2 quorum, so a cluster that can decide can
+// Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. But if
+// all members dropped a decision, no replica could learn it any more. So a slot is dropped only once every phase-1
+// quorum contains a member whose snapshot on disk includes the slot. With n members, that takes n - phase1 + 1
+// snapshots, such as 3 of 5 with majorities. This is never more than a phase-2 quorum, so a cluster that can decide can
 // also compact.
 
 /**

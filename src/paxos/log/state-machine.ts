@@ -1,7 +1,6 @@
 /**
- * State machine: executes the decided log. It consists of the app, and of the client sessions that make each command
- * execute exactly once. This is true even if a command is resent, decided twice or replayed, or if a client's commands
- * are decided out of order.
+ * State machine: executes the decided log. It consists of the app and the client sessions. Sessions ensure that each
+ * command executes exactly once, even if it is resent, decided twice, replayed, or decided out of order.
  */
 import type { AppName, App } from '../app.js';
 import type { NodeId } from '../ballot.js';

@@ -141,13 +141,13 @@ type Leadership = {
   hasHeardLeader: boolean;
   preVote: PreVote | null;
   /**
-   * The leadership that this replica may resume after it failed check-quorum. Null once a higher ballot is known. See
-   * `suspendLeadership`.
+   * The leader state that this replica kept when it failed check-quorum, so that it can resume (see
+   * `suspendLeadership`). Null once a higher ballot is known.
    */
   suspendedLeader: SuspendedLeader | null;
   /**
-   * The nonce of the latest pre-vote. Nonces count up from a random number that is new at each start, so that replies
-   * to an earlier start do not count.
+   * The nonce of the latest pre-vote. Nonces count up from a random number that is chosen at boot, so that replies to
+   * pre-votes from before a restart do not count.
    */
   preVoteNonce: number;
   /** Number of times that the election timeout was extended, because pre-vote replies arrived too late. */
@@ -186,7 +186,7 @@ function createLeadership(): Leadership {
 
 export type Scout = {
   readonly ballot: Ballot;
-  /** First slot that the prepare asks for. It increases when members of a later configuration are asked. */
+  /** First slot that the prepare covers. It moves up when the prepare goes to the members of a later configuration. */
   prepareFromSlot: Slot;
   /** The first slot that each complete promise covers, by member id. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
@@ -199,8 +199,8 @@ export type Scout = {
   /** One above the highest reported slot. */
   endSlot: Slot;
   /**
-   * The highest `compactedBelow` in any promise. Lower slots are decided, and the acceptor has dropped them. The leader
-   * proposes nothing there and fetches a snapshot instead.
+   * The highest `compactedBelow` in any promise. Lower slots are decided, and an acceptor has dropped them. The leader
+   * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
   /** For each configuration, by its number: the first slot that is covered by promises from a quorum. */
@@ -221,7 +221,7 @@ export type Leader = {
   nextSlot: Slot;
   /** Slots in flight, each with the commander that runs phase 2. */
   readonly commanders: Map<Slot, Commander>;
-  /** Counts how often the resend timer has fired. Accepts sent since its last tick are not resent yet. */
+  /** Number of times that the resend timer has fired (ticks). Accepts sent in the current tick are not resent yet. */
   tick: number;
   isResending: boolean;
   readonly queue: CommandQueue;
@@ -237,11 +237,13 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /** The latest report of silent members. An equal report is not repeated. */
+  /** The silent members that last blocked a membership change, as a text. It prevents duplicate `blocked` effects. */
   lastInactiveMembersReport: string;
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /** The latest report of members without the log. An equal report is not repeated. */
+  /**
+   * The members that last lacked the log for a membership change, as a text. It prevents duplicate `blocked` effects.
+   */
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
@@ -263,7 +265,7 @@ export type Commander = {
   readonly configuration: MemberConfiguration;
   /** Member ids of the members that have voted. */
   readonly voters: Set<NodeId>;
-  /** The leader's `tick` when the accept was last sent. */
+  /** The value of the leader's `tick` when the accept was last sent. */
   readonly sentInTick: number;
 };
 
@@ -301,7 +303,7 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /** The leader's `heartbeatsSent` when this reply arrived. */
+  /** The value of the leader's `heartbeatsSent` when this status arrived. */
   readonly heartbeatsAtReply: number;
 };
 
@@ -470,8 +472,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // The promises of a quorum cover all slots from this one on. Without a quorum, the number is higher than every
-    // slot.
+    // `from` is the first slot that the promises of a whole quorum cover. If no quorum has promised, `from` is higher
+    // than every slot.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }

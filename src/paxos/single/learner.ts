@@ -70,17 +70,17 @@ export function stepLearner(learner: Learner, from: NodeId, message: SingleDecre
   }
 }
 
-/**
- * Answers a question for the decision. Sends nothing until this learner knows the decision, because one vote is not a
- * decision.
- */
+/** Answers a `query`. Sends nothing until this learner knows the decision, because a single vote is not a decision. */
 function answerQuery({ bugs }: Learner, from: NodeId, decree: Decree, { decided, votes }: LearnerState): Effect[] {
   const [first] = votes.values();
   const known = bugs.has('answers-with-a-vote') ? (decided ?? first?.proposal ?? null) : decided;
   return known === null ? [] : [send([from], { type: 'decision', decree, proposal: known })];
 }
 
-/** Sets the timer that asks for a missing decision. Called at the START message, or when a decree is opened. */
+/**
+ * Sets the timer after which the learner asks for the decision, if it still lacks it. Called when the START message
+ * arrives or a decree is opened.
+ */
 export function setLearnerQueryTimer(learner: Learner, decree: Decree): Effect[] {
   if (stateOf(learner, decree).decided !== null) return [];
   return [setTimer({ type: 'learn-query', decree, attempt: 0 }, singleDecreeTimerWaits.learnQuery, 0)];
@@ -95,8 +95,9 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Proposers and other learners are asked, too. If votes were lost with a disk, only they may know the decision. The
-    // learner also asks its own node, whose acceptor may have the vote that completes the quorum.
+    // Asks proposers and other learners as well as acceptors: if an acceptor has lost its disk and its vote, they might
+    // be the only nodes that know the decision. The query also goes to this node, whose own acceptor may hold the
+    // missing vote.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -122,8 +123,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // A vote for a ballot other than the decided one shows that its proposer does not know the decision yet. The
-    // learner sends the decision, so that this proposer need not finish its ballot.
+    // A vote at a ballot other than the decided one means that this ballot's proposer does not know the decision yet.
+    // The learner sends it the decision, so that it need not finish its ballot.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];
@@ -142,8 +143,8 @@ function countVote(
 }
 
 /**
- * Learns a decision that another node reports. If a proposer reports it, the learner informs all other nodes, because
- * proposers report decisions only to learners. If another learner reports it, that learner has already informed them.
+ * Learns a decision from another node. If the sender is a proposer, the learner passes the decision on to all other
+ * nodes, because proposers send it only to learners. If the sender is a learner, it has already informed them.
  */
 function handleDecision(
   learner: Learner,

@@ -53,7 +53,7 @@ import { activeDecreesMax } from './timing.js';
 /** The whole state of a node: plain data, which only `step` changes. */
 export type SingleDecreeNode = ReturnType<typeof createNode>;
 
-/** The step function and its state as separate parts, for the state explorer, which keeps many states of a node. */
+/** Exposes the state and the step function separately, because the state explorer keeps many states of one node. */
 export type SingleDecreeFunctions = {
   create(options: MachineOptions): SingleDecreeNode;
   step(node: SingleDecreeNode, input: Input): Effect[];
@@ -75,10 +75,7 @@ function createNode({ configuration, self, client, bugs = noBugs }: MachineOptio
     configuration,
     self,
     bugs,
-    /**
-     * Whether this node still has the disk with which the cluster first knew it. Otherwise it neither votes nor
-     * proposes.
-     */
+    /** False if this node's original disk was replaced. The node then neither votes nor proposes. */
     canVote: true,
     decree: decreeNumber(0),
     hasSeveralRoles: rolesOf(configuration, self).length > 1,
@@ -136,8 +133,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over. The token's candidate does not know the result of the election, so this node sends the
-      // result.
+      // The election is over, but the candidate that sent this token does not know that. This node sends it START.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -171,8 +167,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * Ignores messages and timers of the other protocols. The parameter types exclude those of single decrees, so the
- * compiler demands a case for each new one.
+ * Ignores messages and timers of the other protocols. The parameter types admit no single-decree message or timer, so a
+ * new one that has no case in the caller's switch does not compile.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -233,8 +229,8 @@ function ignoreIfInvalid(node: SingleDecreeNode, from: NodeId, message: SingleDe
 const ownsBallot = (from: NodeId, ballot: Ballot): boolean => ballot.node === from;
 
 /**
- * Ignores a request to vote if this node has another disk than at first. Such a node has forgotten its promises, so it
- * must not vote.
+ * Ignores a prepare or accept if this node's disk was replaced. The node has forgotten its promises, so it must not
+ * vote.
  */
 function ignoreIfWrongDisk(node: SingleDecreeNode, from: NodeId): Effect | null {
   if (node.canVote || node.acceptor === null) return null;
@@ -271,8 +267,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old, undecided decree. Clients and learners stop asking, and the proposer pauses until another
- * node asks.
+ * Handles a timer of an inactive decree (see `activeDecreesMax`). Clients and learners stop asking for the decision.
+ * The proposer pauses until another node asks for it.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

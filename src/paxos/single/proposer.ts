@@ -23,7 +23,7 @@ type ProposerState = {
   phase: 'idle' | 'preparing' | 'accepting' | 'backing-off' | 'decided';
   /** The current or last ballot. */
   ballot: Ballot | null;
-  /** The highest round that this disk has used or received from another node. The next ballot is higher. */
+  /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
   /** The first value that a client requested. The proposer uses it unless a promise reports another one. */
   ownValue: string | null;
@@ -76,9 +76,7 @@ export type Proposer = {
   readonly learners: readonly NodeId[];
   readonly quorum: QuorumSizes;
   readonly bugs: Bugs;
-  /**
-   * Whether the proposer was restarted. After a restart it may have forgotten a chosen value, or a client that waits.
-   */
+  /** Whether the proposer has restarted. If so, it may have forgotten a chosen value or a waiting client. */
   hasRestarted: boolean;
   readonly decrees: Map<Decree, ProposerState>;
 };
@@ -143,7 +141,10 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
   return [again, resendTimer(timer.decree, timer.ballot, timer.repeating, timer.attempt + 1)];
 }
 
-/** Handles a timer of an inactive decree: keeps it for later, unless a node has recently asked for the decision. */
+/**
+ * Handles a timer of an inactive decree (see `activeDecreesMax`). The timer is postponed, unless a node has recently
+ * asked for the decision.
+ */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
   if (proposing.decided !== null) return [];
@@ -156,8 +157,8 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
 }
 
 /**
- * Reactivates an inactive decree after a question about it. The proposer works on it for a while, because the question
- * may not be repeated.
+ * Reactivates an inactive decree when a node asks about it. The proposer then handles the next `timersAfterQueryMax`
+ * timers, because the node might not ask again.
  */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
@@ -252,8 +253,8 @@ function handlePromise(
     ? (ownValue ?? highestAccepted?.value ?? null)
     : (highestAccepted?.value ?? ownValue);
   if (value === null) {
-    // This ballot only had to find out whether a value was chosen. No promise of the quorum reports a proposal, so no
-    // value was chosen.
+    // The proposer has no value of its own: it ran this ballot only to find out whether a value was chosen. No promise
+    // of the quorum contains a proposal, so none was.
     proposing.phase = 'idle';
     return [];
   }

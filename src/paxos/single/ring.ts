@@ -61,8 +61,8 @@ export function setSilenceTimer(ring: RingElection): Effect {
 }
 
 /**
- * Starts another election if no election message has arrived since the timer was set. This means that a node with a
- * token, or the winner, has crashed.
+ * Starts another election if no election message has arrived since the timer was set. The silence suggests that the
+ * winner has crashed, or a node that held a token.
  */
 export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'election-silence' }): Effect[] {
   // This timer is for an earlier election. The current one has a timer of its own.

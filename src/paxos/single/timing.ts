@@ -4,8 +4,9 @@ import type { TimerWait } from '../timing.js';
 export const singleDecreeTimerWaits = {
   tokenResend: { minMs: 60, maxMs: 90, growthPercent: 150, ceilingMs: 400 },
   /**
-   * This wait is longer than the time to skip a crashed neighbour and to announce the roles. It grows with each
-   * election, because a token may need more time for its way around the ring.
+   * How long a node waits for election messages before it restarts the election. This is longer than it takes to skip a
+   * crashed neighbour and to announce the roles. It grows with each election, in case tokens need more time to circle
+   * the ring.
    */
   electionSilence: { minMs: 900, maxMs: 1300, growthPercent: 150, ceilingMs: 60_000 },
   announceResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 800 },

@@ -48,7 +48,7 @@ export const custom: App<CustomState> = {
       return resultText(`failed: ${error instanceof Error ? error.message : String(error)}`);
     }
   },
-  // Any command may change the state, so even a command that only reads needs a slot.
+  // Any command of a user's state machine might change the state, so none is treated as a read: each takes a slot.
   isRead: () => false,
   read: () => '',
   save: ({ value }) => (registered === null ? '' : saveState(registered.stateMachine, value)),

@@ -12,7 +12,7 @@ const parseProblem = 'not understood: an operation is one line; words with space
 /** Maximum length of a value, in UTF-16 units. Even with quotes it fits in a result. */
 export const valueLengthMax = 7_900;
 
-/** Control characters would break the lines of logs and screens. */
+/** Control characters are forbidden, because they would break lines on the screen and in log files. */
 const controlCharacter = /\p{Cc}/u;
 
 /** Returns the words, or a sentence that says why the operation is malformed. */
@@ -61,7 +61,8 @@ export const valueTooLong = `no: a value has at most ${valueLengthMax} character
 
 /**
  * Copies a text that was cut out of a batch. Without the copy, V8 would keep the whole batch in memory as long as the
- * app keeps the text. `charCodeAt` makes V8 turn the joined string into a flat one.
+ * app keeps the text. The copy is made by concatenation, and the call of `charCodeAt` forces V8 to flatten it into a
+ * new string.
  */
 export function detachedCopy(text: string): string {
   if (text.length < 13) return text; // V8 copies such short texts anyway.
