@@ -28,7 +28,8 @@ export class Sfc32 implements Random {
   }
 
   reseed(seed: number): void {
-    // The state is mixed from the seed by three hashes. Three hashes are enough, since each message has its own seed.
+    // Each of the three state words is a hash of the seed and a number. The seed is mixed only once for all three,
+    // because this runs for every message.
     const first = murmurMix(0, seed);
     this.#a = murmurFinalize(murmurMix(first, 1), 2) | 0;
     this.#b = murmurFinalize(murmurMix(first, 2), 2) | 0;

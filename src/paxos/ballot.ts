@@ -3,9 +3,7 @@
 /** Numeric id of a node, from 0, unique in its cluster. Screens show a label instead. */
 export type NodeId = number & { readonly __brand: 'NodeId' };
 
-/**
- * Every node id is below this limit. So a single number can contain two ids, or an id and a round, and serve as a key.
- */
+/** Every node id is below this limit, so that two ids, or an id and a round, can be packed into one numeric key. */
 export const nodeIdLimit = 0x20_0000;
 
 /** Number of a decree, from 0. One instance of Paxos decides one decree: it agrees on one value. */
@@ -45,7 +43,7 @@ export function formatBallot(ballot: Ballot): string {
   return `${ballot.round}.${ballot.node}`;
 }
 
-/** Formats ballots with the labels of a cluster. `ballotFormatterOf` creates one. */
+/** Formats a ballot with the node's label, such as 1.p2. `ballotFormatterOf` creates such a function. */
 export type BallotFormatter = (ballot: Ballot) => string;
 
 /** Marks a checked number, or a literal in a test, as a node's id. */

@@ -33,7 +33,7 @@ export function formatBase36(number: number): string {
   return cachedLeadingDigits.text + (paddedTexts[number - before * cachedNumberCount] ?? '');
 }
 
-/** The end of the number that `parseBase36Until` parsed last: the index of the character after it. */
+/** A second result of `parseBase36Until`: `end` is the index of the character after the number that it parsed last. */
 export const lastParsedNumber = { end: 0 };
 
 /**

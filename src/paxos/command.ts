@@ -2,8 +2,8 @@
  * Commands and their results, and the texts that carry them.
  *
  * The value of a slot is a batch text: commands in a row, each as `session.sequence.acknowledgedUpTo:length:operation`.
- * Numbers are in base 36, and the length counts UTF-16 units. The empty text is the no-op. A client writes this text
- * once. Only the replicas that execute the commands parse it.
+ * Numbers are in base 36, and the length counts UTF-16 units. The empty text is the no-op. The client formats the
+ * commands, and the leader concatenates them into a batch. Acceptors store a batch without parsing it.
  */
 import { formatBase36, lastParsedNumber, parseBase36Until } from './base-36.js';
 import { update } from './update.js';
@@ -26,8 +26,8 @@ export type Command = {
 export const noOp = '';
 
 /**
- * Maximum length of a batch text, in UTF-16 units. Even at three bytes a unit it fits in one datagram of each type that
- * carries batches (accept, promise, decisions), with the header and the other fields.
+ * Maximum length of a batch text, in UTF-16 units. Even at three bytes for each unit, an accept, a promise or a
+ * `decisions` message with one such batch fits in a datagram.
  */
 export const batchLengthMax = 16_000;
 
@@ -53,7 +53,9 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** The text between sequence number and operation, cached for operations of this length. */
+  /**
+   * `third` is the text between sequence number and operation. It is reused while operations have the same `length`.
+   */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -139,7 +141,8 @@ export function countFittingBatches(
 // object for each would be too slow.
 
 /**
- * Entry `index` of each column belongs to command `index`. The text of a command begins where the previous one ends.
+ * The commands of a batch as parallel arrays (columns): entry i of each array belongs to command i. The text of a
+ * command begins where the previous one ends.
  */
 export type CommandArrays = {
   count: number;

@@ -113,7 +113,7 @@ const protocolNames: ByProtocol<Protocol> = {
   course: () => 'course',
 };
 
-/** The unit of agreement. Users open decrees one after another, and a log fills its slots by itself. */
+/** The unit of agreement: a decree, which a user opens, or a slot, which the protocol fills on its own. */
 export type DecisionUnit = 'decree' | 'slot';
 
 export const decisionUnitOf = (configuration: ClusterLayout): DecisionUnit =>
@@ -134,8 +134,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
 /**
- * Whether there may be voters. In a log, or with hosted programs, the layout does not contain the voters, so the answer
- * is true.
+ * False only for a single-decree cluster without acceptors. In the other protocols the layout need not list the voters,
+ * so the result is true.
  */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
@@ -175,7 +175,7 @@ export const multicastGroupOf = (configuration: ClusterLayout, node: NodeId): Gr
     course: () => groupOf(node),
   });
 
-/** The role follows from the id, because nodes that are started by hand are in no list. */
+/** Derives the role from the node id, because the layout does not list nodes that users start by hand. */
 function rolesInGroup(node: NodeId): readonly Role[] {
   const group = groupOf(node);
   return group === null ? [] : [roleOfGroup[group]];
@@ -242,8 +242,8 @@ export function layoutDigest(configuration: ClusterLayout): number {
 }
 
 /**
- * Returns a node's label on screens and in logs: the role's first letter and the id, such as p0, a4, l7 or c11. The
- * label of a node with several roles begins with n, as in n3. If the nodes have names, the label is the name. In an
+ * Returns a node's label on screens and in event logs: the role's first letter and the id, such as p0, a4, l7 or c11.
+ * The label of a node with several roles begins with n, as in n3. If the nodes have names, the label is the name. In an
  * atomic broadcast ids count from 1 in each role.
  */
 export function labelOf(configuration: ClusterLayout, node: NodeId): string {

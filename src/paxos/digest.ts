@@ -41,7 +41,10 @@ function cachedPropertiesOf(text: string): CachedProperties {
 type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
-  /** Bitwise AND of `code | (code << 1)` over all characters. Bit 6 is 0 if any character is a control character. */
+  /**
+   * Bitwise AND of `code | (code << 1)` over all characters, a fast test for control characters: in ASCII text, bit 6
+   * is 0 exactly if some code is below 32.
+   */
   readonly andedCharacterBits: number;
 };
 
@@ -123,7 +126,8 @@ function cacheIndexOf(text: string): number {
 }
 
 /**
- * Returns the cached copy of an equal text, if there is one. So replicas in one process share the memory of a snapshot.
+ * Returns the cached string that equals `text`, or else `text`. So replicas in one process share one copy of a
+ * snapshot.
  */
 export const internText = (text: string): string => cachedTexts[cacheIndexOf(text)] ?? text;
 

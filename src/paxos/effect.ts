@@ -10,8 +10,8 @@ import { delayRangeOf, type TimerWait } from './timing.js';
 import type { MemberConfiguration } from './members.js';
 
 /**
- * The timers of all protocols. Timers cannot be cancelled. Instead, each timer says what it was set for, such as a
- * ballot, and the node ignores the timer if that has ended.
+ * The timers of all protocols. Timers cannot be cancelled. Instead, each timer names what it belongs to, such as a
+ * ballot. If that ballot is over when the timer fires, the node ignores the timer.
  */
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
@@ -20,7 +20,7 @@ export type Timer =
    * the number of election messages that it had received by then.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
-  /** The leader resends role or START messages to nodes that have not acknowledged them. */
+  /** The winner of the ring election resends role or START messages to nodes that have not acknowledged them. */
   | {
       readonly type: 'announce-resend';
       readonly election: number;
@@ -64,9 +64,9 @@ export type SingleDecreeRecord =
 
 export type Input =
   /**
-   * First input of each start of a node. `canVote` is false if the cluster knows this node by another disk, because its
-   * disk was wiped, or because it restarted and had its records only in memory. Such a node neither votes nor proposes.
-   * `recovered` has the records of the disk, oldest first.
+   * The first input after each start of a node. `canVote` is false if the node has lost the disk that the cluster knows
+   * it by: the disk was wiped, or the node kept its records in memory and restarted. Such a node neither votes nor
+   * proposes. `recovered` has the records on the disk, oldest first.
    */
   | {
       readonly type: 'boot';
@@ -103,7 +103,7 @@ export type Input =
   | { readonly type: 'open-decree'; readonly decree: Decree }
   /** Replaces the workload of a log's client. Null stops it. */
   | { readonly type: 'load'; readonly workload: Workload | null }
-  /** A hosted program or one of its clients does something without a visible cause. */
+  /** A step of a hosted program, or of one of its clients, that no known message or timer caused. */
   | { readonly type: 'act' };
 
 export type Effect =
@@ -140,7 +140,7 @@ export type Effect =
    * the decision.
    */
   | { readonly type: 'decide'; readonly decree: Decree; readonly proposal: Proposal; readonly counted: boolean }
-  /** A client submits a value. The checker uses this for the validity property: only submitted values may be chosen. */
+  /** A client submits a value. The checker needs this to check validity: only submitted values may be chosen. */
   | { readonly type: 'submit'; readonly decree: Decree; readonly value: string; readonly proposer: NodeId }
   /** A client switches from a silent proposer to another one. */
   | { readonly type: 'failover'; readonly decree: Decree; readonly from: NodeId; readonly to: NodeId }
@@ -170,9 +170,8 @@ export function unreachable(value: never): never {
   throw new Error(`no case for ${JSON.stringify(value)}`);
 }
 
-// Timers, records and effects of the replicated log. The log also uses general effects: send, persist, set-timer,
-// ignored, suspect and failover. It also uses the effects `preempted`, `propose` and `decide`; their decrees are slots
-// here.
+// Timers, records and effects of the replicated log. The log also uses the general effects `send`, `persist`,
+// `set-timer`, `ignored`, `failover`, `preempted`, `propose` and `decide`. In the last three, `decree` is a slot.
 
 export type LogTimer =
   /** A scout resends its prepare to members without a complete promise. */
@@ -202,7 +201,7 @@ export type LogRecord =
 export type NonCheckpointRecord =
   /** The round that this member is about to use. It never uses this round again. */
   | { readonly type: 'log-round'; readonly round: number }
-  /** A promise. `to` is the disk of the proposer that received it, in an atomic broadcast only. */
+  /** A promise. In an atomic broadcast, `to` is the disk id of the proposer to which the ballot was promised. */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
   | {
@@ -223,7 +222,7 @@ export type NonCheckpointRecord =
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
    * The state after all slots below `slot`: app, client sessions and membership. The acceptor has compacted the slots
-   * below `compactedBelow`. That field is missing on disks of versions up to b3d8d7b.
+   * below `compactedBelow`. Versions up to commit b3d8d7b did not write that field.
    */
   | {
       readonly type: 'log-snapshot';
@@ -253,7 +252,7 @@ export type LogEffect =
    * values so far.
    */
   | { readonly type: 'applied'; readonly decree: Slot; readonly digest: number; readonly history: number }
-  /** The replica took a snapshot of all lower slots, or installed one from another replica. */
+  /** The replica took a snapshot of all slots below `decree`, or installed one from another replica. */
   | {
       readonly type: 'snapshot';
       readonly decree: Slot;
@@ -261,16 +260,18 @@ export type LogEffect =
       readonly history: number;
       readonly installed: boolean;
     }
-  /** The replica dropped the individual slots below this one (log compaction). */
+  /** Log compaction: the replica dropped all slots below `decree`. */
   | { readonly type: 'compacted'; readonly decree: Slot }
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * This node waits for the nodes in `nodes`. An empty list ends the wait. A replica that does not know the members yet
-   * waits until a member answers. A leader waits in two cases. If `leaving` is set, the leader waits until the nodes in
-   * `nodes` have the log. Until then, the removed nodes in `leaving` must keep running, and the client gets no answer
-   * to its membership change. If `change` is set, the leader does not propose this membership change yet, because too
-   * many of the new members are silent.
+   * This node waits for `nodes`. An empty list ends the wait. A replica that does not know the members yet waits for a
+   * member to answer. A leader waits in two cases, both during a membership change.
+   *
+   * If `change` is set, the leader does not propose that change yet, because too many of the new members are silent.
+   *
+   * If `leaving` is set, the leader waits until `nodes` have caught up with the log. Until then the client gets no
+   * answer, and the removed nodes in `leaving` must keep running.
    */
   | {
       readonly type: 'blocked';
@@ -351,7 +352,7 @@ export type DiskWrite = {
    * content or all of the new content.
    */
   readonly replacesAllRecords: boolean;
-  /** The records to write. In place of a checkpoint, this list has the records that the checkpoint contains. */
+  /** The records to write. A checkpoint is replaced by the records that it contains. */
   readonly records: readonly PersistRecord[];
 };
 

@@ -32,16 +32,16 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 export type HostedSettings = {
   /**
-   * The workload of the clients. `protocol` stands for a simulated protocol of the user, which has no clients
-   * (src/sim/protocol).
+   * The workload of the clients. The value 'protocol' means that there are no clients, because the nodes simulate a
+   * protocol that the user wrote (src/sim/protocol).
    */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly nodes: readonly NodeId[];
   /** Services that the programs may use, such as `lin-kv` or `lin-tso`. */
   readonly services: readonly NodeId[];
   /**
-   * The ratio of requests that must succeed even under faults, from 0 to 1. Absent if some successful requests are
-   * enough.
+   * The fraction of requests that must succeed even under faults, from 0 to 1. If it is absent, it is enough that some
+   * requests succeed.
    */
   readonly availability?: number;
   /** The model that transactions are judged by. If absent: `strict-serializable`. */

@@ -1,8 +1,8 @@
 /**
- * Joins messages of one batch of steps. Several steps often send the same type of message to the same nodes, and a
- * datagram costs as much as executing many commands. The joined message means the same as its parts, and the protocol
- * itself could have sent it. Simulations and small clusters keep the messages apart, so that each step shows what it
- * sent.
+ * Merges the messages that one batch of steps sends. Several steps often send the same type of message to the same
+ * nodes, and sending one datagram costs as much as executing many commands. A merged message means the same as its
+ * parts, and the protocol itself could have sent it. The driver turns merging off where a trace or dashboard must show
+ * what each single step sent.
  */
 import { isSameBallot, maxSlot } from './ballot.js';
 import { batchLengthMax } from './command.js';
@@ -15,11 +15,11 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Joins messages in place: it changes the lists of effects. A joined message takes the position of its last part,
- * because the checker requires that a node reports all steps that contribute to a message before it sends the message.
+ * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part,
+ * because the checker must see every step that contributed to a message before it sees the message.
  *
- * `wholeBytesMax` is the largest datagram that fits in one IP fragment. Messages are not joined beyond this length,
- * because this would not save a fragment, and one lost fragment loses the whole datagram.
+ * `wholeBytesMax` is the largest datagram that fits in one IP fragment. Messages are not merged beyond this length:
+ * that would save no fragment, and one lost fragment loses the whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
@@ -101,8 +101,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the limit for the texts of a joined message. Commands and replies may take three bytes a character, so their
- * limit is lower.
+ * Returns the payload limit of a merged message. Accepts are measured in bytes. Requests and replies are measured in
+ * characters, which may take three bytes each, so their limit is lower.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;
@@ -112,5 +112,5 @@ const acceptPayloadBytesMax = 65_400;
 /** Upper bound of the header and all fixed fields. */
 const headerBytes = 107;
 const lengthFieldBytes = 2;
-/** Maximum number of slots in one accepted message. */
+/** Maximum number of slots in one `slot-accepted` message. */
 const slotsPerVoteMax = 0x7fff;

@@ -14,7 +14,7 @@ export type LogSettings = {
   /** Quorum sizes of the first configuration. Every phase-1 quorum intersects every phase-2 quorum. */
   readonly quorums: QuorumSizes;
   readonly app: AppName;
-  /** Maximum number of slots in flight. A membership change takes effect after the same number of slots. */
+  /** Maximum number of slots in flight. A membership change in slot s takes effect at slot s + `window`. */
   readonly window: number;
   /** Maximum number of commands in one slot. */
   readonly batchMax: number;

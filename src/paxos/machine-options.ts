@@ -5,7 +5,7 @@ import type { Workload } from './workload.js';
 import type { Bugs } from './bugs.js';
 import type { Effect, Input, PersistRecord } from './effect.js';
 
-/** What a client submits by itself. In each decree it submits `value`, or waits for a user if `value` is null. */
+/** The work that a client does on its own. In each decree it submits `value`, or waits for a user if that is null. */
 export type ClientTask = {
   readonly value: string | null;
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
@@ -37,9 +37,9 @@ export type MachineOptions = {
  * this state from disk.
  */
 export type StateDump = {
-  /** The records that the disk would contain at this start. */
+  /** The records that the node would read from its disk in such a restart. */
   readonly recovered: readonly PersistRecord[];
-  /** The effects of this start. For example, they say which leader the node follows. */
+  /** The effects that such a restart would emit. For example, they say which leader the node follows. */
   readonly effects: readonly Effect[];
 };
 

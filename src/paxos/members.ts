@@ -3,9 +3,10 @@ import type { Ballot, NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 
 /**
- * A member is a node with a certain disk. `seat` is its member id: the node id, plus 100 for each earlier membership of
- * that node. Ballots carry member ids instead of node ids. A node that comes back with another disk has forgotten which
- * ballots it used. Such a node gets a new member id, so it cannot use one of these ballots again.
+ * A member is a node together with its disk. `seat` is its member id: the node id, plus 100 for each time that the node
+ * was a member before. So node 3 has the member ids 3, 103, 203 and so on. Ballots carry member ids instead of node
+ * ids. A node that comes back with a new disk has forgotten which ballots it used, and its new member id keeps it from
+ * using one again.
  */
 export type Member = {
   readonly node: NodeId;
@@ -24,7 +25,7 @@ export type MemberConfiguration = {
   readonly quorums: QuorumSizes;
 };
 
-/** Difference between consecutive member ids of one node. All node ids are below this number. */
+/** Difference between successive member ids of one node (3, 103, 203). All node ids are below this number. */
 export const memberIdStride = 100;
 
 export const nodeOfMemberId = (memberId: NodeId): NodeId => (memberId % memberIdStride) as NodeId;

@@ -47,8 +47,8 @@ export type LogMessage =
       readonly to?: string;
     }
   /**
-   * Phase 2a, for consecutive slots from `first` on. All slots below `decided` are decided. An acceptor may therefore
-   * apply values there that it accepted at this very ballot, but no others.
+   * Phase 2a, for consecutive slots from `first` on. All slots below `decided` are decided. In these slots, the
+   * receiver may apply the values that it accepted at exactly this ballot, but no other values.
    */
   | {
       readonly type: 'slot-accept';
@@ -63,8 +63,8 @@ export type LogMessage =
    */
   | { readonly type: 'slot-accepted'; readonly ballot: Ballot; readonly first: Slot; readonly count: number }
   /**
-   * Rejects a prepare or accept of `ballot`, because a higher ballot is promised. Only the sender of that ballot
-   * receives it. It never counts as a vote.
+   * Rejects a prepare, accept or heartbeat of `ballot`, because a higher ballot is promised. It is meant only for the
+   * sender of that ballot, and never counts as a vote.
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
@@ -123,8 +123,8 @@ export type LogMessage =
    */
   | { readonly type: 'join' }
   /**
-   * The replica that bootstraps the cluster first asks all others, in rounds, whether they know any members. `start` is
-   * a random number that identifies this start of its process.
+   * Before the seed creates the cluster, it asks the other initial members, in rounds, whether they already know a
+   * configuration. `start` is a random number that is new each time the seed starts.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
   /** Reply of a replica that knows no members. A replica that knows members sends `join-reply` instead. */
@@ -187,14 +187,17 @@ export type BroadcastMessage =
       readonly decidedBelow: Slot;
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
-      /** The latest configuration that the acceptor persisted. */
+      /**
+       * The latest configuration that the acceptor persisted. Unless the status answers a probe that contained a
+       * configuration, the acceptor sends the active one instead, if it knows one.
+       */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
     }
   /**
    * Phase 2b, to proposers and learners: accepted values in consecutive slots from `first` on. Each value is identified
-   * by its digest (see `digestOfText`). So a vote never counts for a value that another run proposed at the same
-   * ballot.
+   * by its digest (see `digestOfText`). Another run (see broadcast/configurations.ts) may use the same ballot for
+   * another value, and the digest keeps a vote from counting for that value.
    */
   | {
       readonly type: 'broadcast-accepted';
@@ -203,10 +206,7 @@ export type BroadcastMessage =
       readonly digests: readonly number[];
     };
 
-/**
- * The roles that an elected node announces. A node ignores the message if these roles differ from its own
- * configuration.
- */
+/** The roles that the winner of the ring election announces. A node ignores lists that differ from its own layout. */
 export type RoleLists = {
   readonly proposers: readonly NodeId[];
   readonly acceptors: readonly NodeId[];
@@ -354,7 +354,9 @@ const broadcastMessages: { readonly [type in BroadcastMessage['type']]: MessageR
   'broadcast-accepted': acceptorToProposerAndLearner,
 };
 
-/** Messages of a log that an atomic broadcast sends, too, but from other roles. */
+/**
+ * Messages of the replicated log that the atomic broadcast also uses, with the roles that send and receive them there.
+ */
 const logMessagesOfBroadcast: { readonly [type in LogMessage['type']]?: MessageRoles } = {
   'slot-prepare': proposerToAcceptor,
   'slot-promise': acceptorToProposer,

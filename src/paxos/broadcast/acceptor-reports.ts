@@ -30,8 +30,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // A probe with a configuration asks whether this acceptor has persisted this configuration. A probe without a
-  // configuration asks for the active one.
+  // A probe with a configuration asks whether the acceptor has persisted it, so the reply names the persisted one. A
+  // probe without a configuration asks for the active one.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(

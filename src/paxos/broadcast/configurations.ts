@@ -1,13 +1,17 @@
 /**
- * Configurations of an atomic broadcast. A configuration lists the acceptors of a run by node and disk. A quorum is
- * always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration contains fewer. So
- * any two quorums share an acceptor. This only fails if that acceptor loses its disk.
+ * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A run is one life of
+ * the broadcast: a chain of active configurations, each of which keeps the members of the one before. Acceptors that
+ * start with empty disks can begin a new run.
+ *
+ * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration contains
+ * fewer. So any two quorums share an acceptor, unless that acceptor has lost its disk.
  *
  * Proposers create configurations in two phases. The configuration's number works like a ballot:
  *
- * 1. An acceptor persists a configuration only if its number is higher than all before, and if the configuration
- *    keeps all members of the active one. A configuration becomes active once a quorum of its members has persisted it.
- * 2. An acceptor that learns of this also persists that the configuration is active, unless it has persisted a later
+ * 1. An acceptor persists a configuration only if its number is higher than all that it persisted before, and if the
+ *    configuration keeps all members of the active one. A configuration becomes active once a quorum of its members has
+ *    persisted it.
+ * 2. An acceptor that learns that the configuration is active persists this fact, too, unless it has persisted a later
  *    configuration. Once a quorum has done this, proposers use the configuration. All later active configurations keep
  *    its members.
  *
@@ -38,7 +42,9 @@ export const mayVote = (configuration: Configuration, node: NodeId, disk: string
 export const hasOtherDisk = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk !== disk);
 
-/** A value that means "no disk". Version 0.1.0 used it for an acceptor that had reported two disks. */
+/**
+ * The disk id that means "no disk". Version 0.1.0 used it for an acceptor that had appeared with two different disks.
+ */
 export const noDisk = '0000000000000000';
 
 /** Whether some node has different disks in the two configurations. */

@@ -79,8 +79,8 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // If an acceptor does not know that its configuration is active, the probe that said so was lost. The leader sends
-  // another one.
+  // The acceptor does not know that its configuration is active, so it must have missed the probe that said so. The
+  // leader sends another probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
@@ -106,8 +106,8 @@ function recordActiveAcceptor(
 }
 
 /**
- * Combines two reports of one acceptor. The report with the lower configuration number is the older one, because these
- * numbers only increase on a disk.
+ * Merges an acceptor's new status into what is known about it. Statuses may arrive out of order, so the configuration
+ * with the higher number wins: an acceptor's number never decreases.
  */
 function mergeAcceptorStatus(
   before: AcceptorReport | null,
@@ -284,8 +284,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration of this proposer's run. A proposer that does not belong to a run yet chooses
- * the run that most of these acceptors belong to.
+ * Returns the latest active configuration of this proposer's run. A proposer that has no run yet chooses the run with
+ * the most acceptors in `answers`.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,

@@ -346,8 +346,8 @@ function checkQuorum({ quorum }: Proposer, leader: Leader): boolean {
 }
 
 /**
- * Sends a heartbeat to the acceptors. The heartbeat tells an acceptor that the values which it accepted below slot
- * `decided` at this ballot are decided.
+ * Sends a heartbeat to the acceptors. It also announces decisions: in slots below `decided`, a value that an acceptor
+ * accepted at this ballot is decided.
  */
 function sendHeartbeat({ groupMembers }: Proposer, leader: Leader, effects: Effect[]): void {
   leader.nonce++;

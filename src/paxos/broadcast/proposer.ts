@@ -27,7 +27,8 @@ export type Proposer = {
   session: number;
   probeCount: number;
   /**
-   * Number of further probes that this proposer sends before the answer to a probe arrives. It is 0 on a fast network.
+   * The network's delay, measured in probes: how many more probes this proposer sends before the answer to one arrives.
+   * It is 0 on a fast network.
    */
   probesOutstanding: number;
   /** The highest round that this disk has used or received from any node. The next ballot is higher. */
@@ -48,21 +49,21 @@ export type Proposer = {
     readonly proposedAtProbe: number;
     readonly isActive: boolean;
   } | null;
-  /** Whether an additional probe was sent since the last tick. */
+  /** Whether `probeEarly` has sent an extra probe since the last timer tick. */
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
   /** The first probe that a quorum answered while there was no configuration. */
   firstProbeWithQuorum: number | null;
-  /** Number of the probe before which this proposer does not campaign. */
+  /** This proposer does not campaign until `probeCount` has reached this number. */
   backOffUntilProbe: number;
-  /** The first slot of the last postponed campaign. */
+  /** The slot at which the last postponed campaign would have begun phase 1; see `startCampaign`. */
   postponedCampaignSlot: number;
   /** The ballot of the leader that acceptors hear. */
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
-   * Whether at least one client gets no answer from the leader. The next campaign then starts although acceptors hear a
-   * leader.
+   * Whether at least one client gets no answer from the leader. If so, this proposer campaigns even while the acceptors
+   * still hear that leader.
    */
   isCampaignNeeded: boolean;
   /** The clients for which this proposer may forward values, by session. They are ordered by their latest request. */
@@ -125,7 +126,7 @@ export type Campaign = {
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
-  /** The accepted proposal with the highest ballot in each slot, as far as complete promises report one. */
+  /** For each slot, the proposal with the highest ballot among the complete promises. */
   readonly proposalsToAdopt: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
@@ -148,7 +149,7 @@ type PartialPromise = {
 export type Leader = {
   readonly type: 'leader';
   readonly ballot: Ballot;
-  /** The first slot of phase 1. */
+  /** The first slot that phase 1 of this ballot covered. */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: readonly NodeId[];
   readonly proposalsToAdopt: Map<Slot, Proposal>;
@@ -210,7 +211,7 @@ export type QueuedText = {
   readonly lastSequence: number;
 };
 
-/** Consecutive values of clients. Each range has three numbers: session, first and last sequence number. */
+/** Identifies client values by a flat list of triples: session, first sequence number, last sequence number. */
 export type ValueRanges = readonly number[];
 
 /** A client's session at a proposer that does not lead; see submissions.ts. */
@@ -218,8 +219,8 @@ type ForwardedClient = {
   /** Sequence number of the first value that the client keeps resending. */
   firstSequence: number;
   /**
-   * Number of times that the client has resent this value. `lastProbe` is the value of `probeCount` when the client's
-   * latest request arrived.
+   * Number of times that the client has resent this value. Resends between two probes count as one: `lastProbe` is the
+   * value of `probeCount` at the last resend that counted.
    */
   resendCount: number;
   lastProbe: number;

@@ -52,7 +52,7 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
   return { recovered, effects };
 }
 
-/** Returns the consecutive slots that fit in one record. */
+/** Returns the consecutive slots from `first` on that can share a record: same ballot, same `isAcceptedHere`. */
 function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
   const range: SlotState[] = [];
   for (let entry = entries.get(first); entry !== undefined; entry = entries.get(slotPlus(first, range.length))) {
@@ -64,8 +64,8 @@ function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
 }
 
 /**
- * Creates the record for a range of slots. It is a record of decisions if another acceptor reported them, and otherwise
- * a record of accepted values.
+ * Creates the record for a range of slots: `log-accepted` if this acceptor voted in them, or `log-decided` if it only
+ * received their decisions from another acceptor.
  */
 function persistRecordForRange(first: Slot, range: readonly SlotState[]): PersistRecord {
   const [head] = range;

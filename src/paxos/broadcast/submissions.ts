@@ -1,7 +1,7 @@
 /**
- * Values that clients submit to the leader. The leader checks their texts and joins them into batches, because creating
- * an object for each value would be too slow. For each session the leader remembers which values it has received and
- * which are decided. It acknowledges the decided values.
+ * Values that clients submit to the leader. The leader validates each message's batch text and concatenates these texts
+ * into slots. It creates no object for each value, which would be too slow. For each session the leader remembers which
+ * values it has received and which are decided. It acknowledges the decided values.
  */
 import type { NodeId } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -64,7 +64,7 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
   return fresh;
 }
 
-/** Records values that an earlier leader proposed and that are proposed again. */
+/** Marks adopted values (those of an earlier leader) as received, so that a client's resend is not queued again. */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
   forEachRange(ranges, (session, first, last) =>
     addRange(getOrAddSubmissions(leader, session).receivedRanges, first, last),
@@ -84,8 +84,8 @@ function forEachRange(ranges: ValueRanges, visit: (session: number, first: numbe
 }
 
 /**
- * Acknowledges to each session all of its decided values. If their ranges do not fit in a message, only the latest
- * ranges are sent.
+ * Sends each session a `submit-ack` for all of its decided values. If their ranges do not fit in a message, only the
+ * latest ranges are sent.
  */
 export function sendSubmitAcks(
   { groupMembers }: Proposer,
@@ -112,7 +112,7 @@ export function sendSubmitAcks(
  * Number of resends after which values are forwarded. Fewer resends are normal, because messages are lost or queued.
  */
 const resendsBeforeForwarding = 5;
-/** A client that has sent nothing for this number of probes no longer waits for an answer. */
+/** A client that has sent nothing for this number of probes is assumed to have got its answer or given up. */
 const silentClientProbes = 10;
 /** Forwarding ends after this number of probes, because the client may be able to reach the leader again. */
 const forwardingProbesMax = 100;
@@ -121,7 +121,7 @@ const forwardingProbesMax = 100;
  * each such campaign, because a client may submit values that no leader accepts.
  */
 const resendsBeforeCampaign = 30;
-/** After this number of campaigns, the required number of resends no longer doubles. */
+/** `resendsBeforeCampaign` doubles at most this number of times. */
 const campaignCountMax = 10;
 
 /** Whether the sender is a proposer. Proposers forward the values of clients. */
@@ -169,8 +169,8 @@ export function forwardSubmitAck(
     effects.push(sendToGroup(groupMembers, 'clients', message));
 }
 
-// The queue of values that wait for a slot. The queue contains the texts in which the values arrived. A batch consists
-// of whole texts.
+// The queue of values that wait for a slot. It stores the batch texts of the clients' messages as they arrived. The
+// batch of a slot joins whole texts and never splits one.
 
 export type ValueBatch = { readonly text: string; readonly valueRanges: ValueRanges };
 

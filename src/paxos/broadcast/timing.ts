@@ -25,8 +25,8 @@ export function probeWait(self: NodeId): TimerWait {
 /** If an acceptor has heard no leader during this number of regular reports, it reports that it hears no leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * Number of probes that a proposer waits for missing acceptors. After that, it forms a configuration without them, or
- * activates a configuration that they have not persisted.
+ * How long a proposer waits for missing acceptors, counted in probes. After that, it forms a configuration without
+ * them, or activates a configuration that they have not persisted.
  */
 export const configurationWaitProbes = 3;
 /** After a preemption, a proposer lets this number of probes pass before it campaigns again. */
@@ -65,10 +65,7 @@ export const pendingSlotsMax = 1_024;
 export const candidatesPerSlotMax = 4;
 /** Maximum number of questions that a learner sends at once. */
 export const catchUpRequestsMax = 4;
-/**
- * Maximum number of datagrams in one answer, and maximum number of decisions in each datagram, however short the
- * decisions are.
- */
+/** An answer to `catch-up` has at most this many datagrams, each with at most `decisionsPerMessageMax` decisions. */
 export const decisionMessagesMax = 2;
 export const decisionsPerMessageMax = 500;
 
@@ -77,7 +74,7 @@ export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /** Minimum of a leader's limit for slots in flight, unless its settings allow fewer. */
 export const inFlightSlotsMin = 8;
-/** Maximum length of the text in a leader's queue. Clients resend what was dropped. */
+/** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
 export const queuedCharactersMax = 4_000_000;
 /** Maximum number of ranges in one `submit-ack`. */
 export const acknowledgedRangesMax = 400;

@@ -38,9 +38,9 @@ export function textOfBytes(bytes: string): string {
 }
 
 /**
- * The valid first bytes of a character in UTF-8. Each entry has the number of bytes that follow, and the lowest
- * character of this length. A lower character would be an overlong encoding, which is invalid. Surrogates are invalid,
- * too.
+ * The valid first bytes of a UTF-8 sequence. `follows` is the number of continuation bytes. `least` is the lowest code
+ * point that needs this length; a lower one would be an overlong encoding. Overlong encodings and surrogates are
+ * invalid.
  */
 const leadingBytes = [
   { from: 0x00, to: 0x7f, follows: 0, least: 0 },

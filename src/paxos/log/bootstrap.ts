@@ -57,7 +57,7 @@ export type BootstrapResult = {
   readonly configurations: readonly MemberConfiguration[] | null;
 };
 
-/** The members that a replica reports to others. */
+/** The content of a `join-reply`. */
 type KnownMembers = { readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bugs): Bootstrap {
@@ -66,9 +66,9 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Starts the bootstrap. It is called at each start, before anything else. `canVote` is false for a seed whose disk was
- * replaced after the seed had created a cluster. Such a seed only asks for the members, like any joining node. A seed
- * that may bootstrap also asks to join, in case a cluster exists.
+ * Called at each start of the replica, before anything else. `canVote` is false for a seed that created a cluster and
+ * then lost its disk. Such a seed must not create another one, so it only sends `join`, like any joining node. A seed
+ * that may bootstrap sends `join` as well, in case a cluster exists.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
@@ -90,7 +90,7 @@ export function startBootstrap(
 export const handleJoin = (bootstrap: Bootstrap, from: NodeId, known: KnownMembers | null): Effect[] =>
   known === null ? sendProbe(bootstrap, [from]) : sendJoinReply(from, known);
 
-/** Answers the seed's question whether this replica knows any members. */
+/** Answers the seed's probe: with `join-reply` if this replica knows the members, otherwise with `bootstrap-empty`. */
 export function handleBootstrapProbe(
   from: NodeId,
   { start, round }: LogMessage & { readonly type: 'bootstrap-probe' },
@@ -245,8 +245,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Reports the nodes for which this one waits. The seed waits for all other first members. A joining node names only the
- * seed, although any member may answer.
+ * Returns a `blocked` effect with the nodes that this one waits for. The seed waits for the initial members that have
+ * not answered. A joining node lists only the seed, although any member may answer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;

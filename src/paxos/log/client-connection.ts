@@ -33,7 +33,7 @@ export type Connection = {
   leader: NodeId;
   /** Whether a replica has confirmed that `leader` leads. False while it is only a guess. */
   isLeaderKnown: boolean;
-  /** Counts how often the timer has fired. */
+  /** Number of times that the resend timer has fired (ticks). */
   tick: number;
   isTimerSet: boolean;
   /** Rounds of resends since the last result. */

@@ -358,8 +358,7 @@ function operationPartsOf(session: number): typeof cachedOperationParts {
 }
 
 /**
- * Paddings of generated values, cached by length. Creating one each time would take as long as the rest of an
- * operation.
+ * Padding strings by length. They are cached because building one takes as long as generating the rest of an operation.
  */
 const cachedPaddings = { '.': [''], ' ': [''] };
 

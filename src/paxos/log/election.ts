@@ -49,16 +49,16 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // The backoff only exists to give pre-vote replies more time on a slow network. A follower does not need it, because
-  // heartbeats arrive at regular intervals even there.
+  // The election backoff gives pre-vote replies more time on a slow network. A follower does not need it: even on a
+  // slow network, heartbeats arrive at regular intervals.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
 }
 
 /**
- * Records that the leader of this ballot is alive. A candidate counts as leader once this replica has promised its
- * ballot, so that the candidate has one election timeout to win.
+ * Records that the leader of this ballot is alive. Once this replica has promised a candidate's ballot, it treats the
+ * candidate as the leader, which gives the candidate one election timeout to win.
  */
 export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]): void {
   const { leadership } = replica;
@@ -167,16 +167,13 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/**
- * A reply to an earlier pre-vote counts as late if fewer pre-votes than this have started since. Otherwise it counts as
- * lost.
- */
+/** A reply to an earlier pre-vote extends the election timeout, unless this many pre-votes have started since. */
 const preVoteReplyAgeMax = 100;
 
 /**
- * The pre-vote is won when a phase-1 quorum hears no leader. Flexible quorums add a condition: a phase-2 quorum must
- * have replied, with either answer. Otherwise the new leader could not decide anything, but might replace a leader that
- * can.
+ * Campaigns if the pre-vote is won, that is, if a phase-1 quorum hears no leader. With flexible quorums, a phase-2
+ * quorum must also have replied, whatever its answers. Otherwise a candidate that cannot decide anything might replace
+ * a leader that can.
  */
 function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { leadership } = replica;
@@ -244,8 +241,8 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records a part of a promise. Returns true if the promise is now complete. If the acceptor has accepted a proposal
- * with a higher ballot, returns that ballot, which preempts this replica's ballot.
+ * Records a part of a promise. Returns true if the promise is now complete, otherwise false. If the promise contains a
+ * proposal with a ballot above the scout's, this replica is preempted, and the function returns that ballot instead.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -319,8 +316,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised. The function tests the highest possible slot, because every promise covers it.
- * That slot is one below `Number.MAX_SAFE_INTEGER`, which means "no quorum" in `hasPromisesFor`.
+ * Whether a phase-1 quorum has promised, for any slot at all. Every promise covers the highest possible slot, so the
+ * function tests that one. It is `Number.MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` uses `MAX_SAFE_INTEGER` for
+ * "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -391,7 +389,7 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
       else stepDown(replica);
       forgetLeader(replica, effects);
     } else if (ackedRoundAtLastCheck !== null) {
-      // Replies arrive regularly, so the longer timeout is not needed; see `handleHeartbeat`.
+      // Replies arrive regularly, so the election timeout returns to its normal length; see `handleHeartbeat`.
       replica.leadership.electionBackoff = 0;
     }
   }
@@ -399,9 +397,9 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 }
 
 /**
- * Whether this leader misses compacted slots, receives no snapshot, and has applied nothing since the last check. The
- * replicas that reported the compaction may be down. A new election solves this, because only running replicas take
- * part in it, and they can send a snapshot of the slots that they report as compacted.
+ * Whether this leader is stuck: it lacks compacted slots, is fetching no snapshot, and has applied nothing since the
+ * last check. The replicas whose promises reported the compaction may be down. A new election helps, because its
+ * promises come from running replicas, which can send a snapshot of the slots that they compacted.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;

@@ -52,8 +52,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     holeAtLastHeartbeat: null,
   };
   replica.leader = leader;
-  // `promises` contains at least a quorum of the current members. It need not contain a quorum for later slots, whose
-  // members may be unknown.
+  // `promises` includes a quorum of the current members. The members of later slots may still be unknown, so it need
+  // not include a quorum of those.
   effects.push({
     type: 'adopted',
     ballot: scout.ballot,
@@ -128,8 +128,8 @@ function valueForSlot(
   if (slot < scout.endSlot) return { value: noOp, adoptedFrom: null };
   const change = takeReadyChange(replica, leader, scout, effects);
   if (change !== null) return { value: change, adoptedFrom: null };
-  // A pending membership change reserves the last slot of the window, so that it can be proposed as soon as enough
-  // members have replied.
+  // While a membership change is pending, the last slot of the window stays free. The change can then be proposed as
+  // soon as enough members have replied.
   if (leader.pendingChange !== null && slot + 1 >= learner.appliedBelow + replica.logSettings.window) return null;
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);

@@ -125,8 +125,8 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // The commander of a decided slot must end here, since it may wait for votes that never arrive. This happens if
-    // another replica reported the decision.
+    // Ends the slot's commander. If the decision came from another replica, the commander might otherwise wait for
+    // votes that never arrive.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });
     takeSnapshotIfDue(replica, effects);
@@ -166,7 +166,7 @@ function applySlot(replica: Replica, slot: Slot, value: string, answers: Answers
   });
 }
 
-/** Reports new lines of the chat log. After a start or a new snapshot, reports all lines. */
+/** Emits the chat's new lines as an effect. After a restart or an installed snapshot, it emits all lines. */
 export function reportChatLines({ learner }: Replica, effects: Effect[]): void {
   const lines = chatLinesOf(learner.executor);
   if (lines.length === learner.reportedChatLineCount) return;

@@ -26,9 +26,9 @@ import type { ExecutedCommand, Leader, Replica, Scout } from './state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Number of heartbeats that a member may leave unanswered while a change waits for replies. The number is higher than
- * `missedHeartbeatsMax`, because replies come late if many messages are lost or a disk is slow. If the window is one
- * slot, the lower number is used, because then all other commands wait for the change.
+ * Number of heartbeats that a member may miss once a change is waiting for its reply. This is more than
+ * `missedHeartbeatsMax`, because heavy loss or a slow disk delays replies. With a window of one slot, the waiting
+ * change blocks all other commands, so `missedHeartbeatsMax` applies instead.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -97,8 +97,8 @@ const missedHeartbeats = (leader: Leader, member: Member): number =>
   leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
 
 /**
- * Returns the latest status of this member. The result is undefined if the member has not replied, or if a user typed a
- * wrong disk id, which no node has.
+ * Returns the latest status of this member. Returns undefined if the member has not replied, or if its disk id is wrong
+ * because a user mistyped it.
  */
 function followerOf({ followers }: Leader, { node, disk }: Member) {
   const follower = followers.get(disk);
@@ -199,8 +199,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the newest members that have not applied all slots below `below`. The result is empty if the members that
- * have applied these slots can form both quorums.
+ * Returns the members of the newest configuration that have not applied all slots below `below`. Returns an empty list
+ * if the remaining members are enough for both quorums.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

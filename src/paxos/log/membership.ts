@@ -307,10 +307,12 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
 }
 
 /**
- * Adds the disk ids of the nodes to an operation. The leader does this before it proposes the command, because all
- * replicas must execute the same text. The leader does not know the disk of a node that has not asked to join. It
- * proposes the command without this disk, and the result of the command reports that the disk is missing. The leader
- * does not simply reject the command, because another copy of the command could still be decided later.
+ * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
+ * command, because all replicas must execute the same text.
+ *
+ * If a node has not asked to join, its disk id is unknown. The leader still proposes the command, which then fails with
+ * a result that says so. The leader must not reject the command itself, because another copy of it could still be
+ * decided later.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -75,7 +75,7 @@ import { createMembership } from './membership.js';
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
 
-/** The step function and its state as separate parts, for the state explorer, which keeps many states of a replica. */
+/** Exposes the state and the step function separately, because the state explorer keeps many states of one replica. */
 export type LogNodeFunctions = {
   create(self: NodeId, log: LogSettings, bugs: Bugs): LogNode;
   step(node: LogNode, input: Input): Effect[];
@@ -140,14 +140,14 @@ function step(node: LogNode, input: Input): Effect[] {
  */
 export function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
-  // A decision may have changed the members. The candidate must check its promises here, because no further promise
-  // arrives if all new members have promised already.
+  // A decision may have changed the members, and the new members may all have promised already. No further promise
+  // would arrive then, so the candidate checks for a quorum here.
   if (replica.leader === null && replica.scout !== null) tryBecomeLeader(replica, replica.scout, effects);
   proposeNext(replica, effects);
   serveReads(replica, effects);
 }
 
-/** New members have not promised yet, so phase 1 continues with them at the same ballot. */
+/** Continues phase 1 after the members have changed: asks the new members to promise the same ballot. */
 function restartPhase1(replica: Replica, effects: Effect[]): void {
   const { scout, learner } = replica;
   if (scout === null) return;
@@ -156,7 +156,7 @@ function restartPhase1(replica: Replica, effects: Effect[]): void {
   sendPrepare(replica, scout, 0, effects);
 }
 
-// Handling of starts and timers.
+// Boot and timers.
 
 function handleBoot(node: LogNode, input: Input & { type: 'boot' }, effects: Effect[]): void {
   const { replica, bootstrap } = node;
@@ -325,7 +325,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
       if (replica.membership === null)
         applyBootstrapResult(node, handleBootstrapEmpty(bootstrap, from, disk, message), effects);
       break;
-    // Another replica forwards these requests if the client cannot reach this replica itself:
+    // Requests that another replica forwards for a client that cannot reach this one:
     case 'client-request':
     case 'read':
       handleClientRequest(node, from, message, effects);
@@ -511,7 +511,7 @@ function learnDecisions(
   if (isNews) requestCatchUpIfBehind(replica, from, effects);
 }
 
-// Bootstrap: members that this replica learns or reports.
+// Bootstrap: learning the members, and sending them to other replicas.
 
 /** Appends the effects of a bootstrap step. If the step has learned the members, the replica adopts them and starts. */
 export function applyBootstrapResult(

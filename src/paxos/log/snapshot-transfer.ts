@@ -1,7 +1,7 @@
 /**
- * Snapshot: the state after all slots below a certain slot, as a text. The text contains the app, the client sessions,
- * the membership (with changes that are not active yet) and the history hash. It is equal at all replicas. Replicas
- * send and fetch it in parts.
+ * A snapshot is the state after all slots below a certain slot, serialized as text. The text contains the app, the
+ * client sessions, the membership (with changes that are not active yet) and the history hash. It is equal at all
+ * replicas. Replicas send and fetch it in parts.
  */
 import type { NodeId, Slot } from '../ballot.js';
 import type { LogMessage } from '../message.js';
@@ -56,7 +56,7 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
 export type StoredSnapshots = {
   latestSnapshot: Snapshot | null;
   previousSnapshot: Snapshot | null;
-  /** Whether parts of the earlier snapshot were requested since the latest one was taken. */
+  /** Whether any part of `previousSnapshot` was requested since `latestSnapshot` was taken. */
   isPreviousSnapshotInUse: boolean;
 };
 
@@ -110,7 +110,7 @@ function snapshotPart({ slot, digest, text }: Snapshot, part: number): LogMessag
   };
 }
 
-/** Moves the boundary if it would split a surrogate pair, because half of one cannot be sent. */
+/** Moves the boundary between two parts if it would split a surrogate pair, because UTF-8 cannot encode half a pair. */
 function characterBoundary(text: string, at: number): number {
   const code = text.charCodeAt(at);
   return code >= 0xdc00 && code <= 0xdfff ? at + 1 : at;
@@ -133,7 +133,7 @@ export type SnapshotFetchResult = {
   /** The state of the transfer; null once it has ended. */
   readonly fetch: SnapshotFetch | null;
   readonly effects: Effect[];
-  /** The whole snapshot in the step that completes it, otherwise null. */
+  /** The whole snapshot if its last part has just arrived, otherwise null. */
   readonly text: string | null;
 };
 
@@ -168,8 +168,8 @@ export function recordSnapshotPart(
 }
 
 /**
- * Requests missing parts again. The timer contains the number of parts that had arrived when it was set. So this
- * function can tell whether more have arrived since.
+ * Requests missing parts again. `timer.part` is the number of parts that had arrived when the timer was set, which
+ * shows whether the transfer has made progress since.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

@@ -52,7 +52,7 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // Compaction comes first, because it makes the checkpoint smaller. Nothing is sent before the checkpoint is on disk.
+  // The log was compacted first, to make the checkpoint smaller. Nothing is sent before the checkpoint is on disk.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
@@ -69,7 +69,7 @@ function storeSnapshot(
 
 /**
  * Handles a part of a snapshot. Returns true if this part completed the snapshot and the snapshot was installed. The
- * log may then have other members.
+ * members may then have changed.
  */
 export function handleSnapshotPart(
   replica: Replica,
@@ -111,7 +111,7 @@ export function handleSnapshotRequest(
   if (answer !== null) effects.push(send([from], answer));
 }
 
-/** Sends the first part of the latest snapshot to a replica that misses slots which this replica has compacted. */
+/** Sends the first part of the latest snapshot to a replica that needs slots that are already compacted here. */
 export function sendSnapshotOffer(replica: Replica, to: NodeId, missing: Slot, effects: Effect[]): void {
   const message = firstSnapshotPart(replica.snapshots.storedSnapshots, missing);
   if (message !== null) effects.push(send([to], message));
@@ -152,7 +152,7 @@ function installSnapshot(replica: Replica, from: NodeId, text: string, effects: 
 }
 
 /**
- * Continues from the state in a snapshot. The replica keeps its decisions from the snapshot's slot on, and the whole
+ * Replaces the applied state by that of a snapshot. The replica keeps its decisions for later slots, and the whole
  * state of its acceptor.
  */
 function startFromSnapshot(replica: Replica, { slot, historyHash, executor, membership }: AppliedState): void {
@@ -178,8 +178,8 @@ const slotsPerRangeMax = 1000;
 
 /**
  * Returns everything that this replica must not forget: the snapshot, the round, the promise, the accepted values that
- * are not compacted, and the decisions that the accepted values do not imply. If the nodes are started by hand, the
- * result also contains the first members, because they identify the log.
+ * are not compacted, and the decisions that cannot be restored from accepted values. If the nodes are started by hand,
+ * the result also contains the initial members, because they identify the log.
  */
 export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Replica, snapshot: Snapshot): LogRecord {
   const { slot, digest, text } = snapshot;
@@ -234,7 +234,7 @@ export function slotRanges(proposals: ReadonlyMap<Slot, Proposal>): SlotRange[] 
   return ranges;
 }
 
-/** Returns one record for each run of slots with the same ballot. */
+/** Returns one record for each range of consecutive slots with the same ballot. */
 function acceptedRecords(first: Slot, proposals: readonly Proposal[]): NonCheckpointRecord[] {
   const records: { type: 'log-accepted'; ballot: Proposal['ballot']; first: Slot; values: string[] }[] = [];
   for (const [index, { ballot, value }] of proposals.entries()) {
@@ -251,7 +251,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
   startFromSnapshot(replica, readSnapshot(replica.logSettings.app, text));
   addSnapshot(replica.snapshots.storedSnapshots, { slot, digest, text });
   replica.learner.durableBelow = slot;
-  // Disks of earlier versions do not contain `compactedBelow`. Their acceptors have dropped no slot above the snapshot.
+  // Records written by earlier versions lack `compactedBelow`. The snapshot's slot is a safe default, because those
+  // versions never dropped slots after the snapshot.
   const compactedBelow = record.compactedBelow ?? slot;
   replica.acceptor.compactedBelow = replica.bugs.has('raises-mark-at-restart') ? slot : compactedBelow;
 }
@@ -342,8 +343,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
   return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
 }
 
-// State-hash check. Replicas that have applied the same slots must have the same history hash, so each sends its hash
-// with every snapshot. A replica stops if its hash is in the minority.
+// State-hash check. Replicas that have applied the same slots must have the same history hash, so each replica sends
+// its hash to all others whenever it takes a snapshot. A replica stops if its hash is in the minority.
 
 const stateHashSlotsMax = 8;
 

@@ -154,8 +154,7 @@ function dropAcknowledgedResults(session: SessionState, acknowledgedUpTo: number
     for (let sequence = session.acknowledgedUpTo + 1; sequence <= acknowledgedUpTo; sequence++)
       results.delete(sequence);
   } else {
-    // The loop visits the stored results instead of counting up to `acknowledgedUpTo`, because a client may acknowledge
-    // a number far ahead.
+    // A client may acknowledge a number far ahead, so this loop visits the stored results instead of every number.
     for (const sequence of results.keys()) if (sequence <= acknowledgedUpTo) results.delete(sequence);
   }
   session.acknowledgedUpTo = acknowledgedUpTo;
@@ -167,8 +166,8 @@ export function resultOf(executor: Executor, session: number, sequence: number):
 }
 
 /**
- * Returns the result of the command that ended this session, or null if the operation is another one. The result is
- * always the same text, so it need not be stored. The client resends the command if the reply is lost.
+ * Answers a resent `end-session`, whose first reply may have been lost. Returns null for any other operation, or if the
+ * session has not ended. The result is always the same text, so it need not be stored.
  */
 export function resultOfEndedSession(
   { endedSessions, bugs }: Executor,
@@ -200,7 +199,7 @@ export function chatLinesOf(executor: Executor): readonly string[] {
 
 // Sending results to the clients.
 
-/** Texts of results by session. Each text is short enough for a datagram. */
+/** The formatted results for each session, split into texts that each fit in a datagram. */
 export type AnswersBySession = Map<number, string[]>;
 
 export function addAnswer(answers: AnswersBySession, session: number, sequence: number, result: string): void {
@@ -242,8 +241,8 @@ export type RunningApp = {
 };
 
 /**
- * Starts each app with a saved state, or with its initial state if `saved` is null. Throws an Error for a text that
- * `save` did not write.
+ * For each app, a function that starts it from a saved state, or from its initial state if `saved` is null. The
+ * function throws an Error for a text that `save` did not write.
  */
 const appStarters: { readonly [Name in AppName]: (saved: string | null) => RunningApp } = {
   kv: (saved) => createRunningApp(kv, saved),
@@ -256,8 +255,8 @@ const appStarters: { readonly [Name in AppName]: (saved: string | null) => Runni
 export const startApp = (name: AppName, saved: string | null): RunningApp => appStarters[name](saved);
 
 /**
- * Whether this process has the code of the app. The code is missing if this process did not load the user's state
- * machine. The placeholder that runs instead returns no results.
+ * Whether this process can execute the app. False for a user's state machine that this process has not loaded. A
+ * placeholder then runs instead and returns empty results.
  */
 export const hasCodeOf = (name: AppName): boolean => name !== 'custom' || customApp() !== null;
 
@@ -339,11 +338,14 @@ type ResultsBySequence = {
 
 const initialRingLength = 8;
 
-/** Maximum ring length for each stored result. Without this limit, two numbers far apart could make the ring huge. */
+/**
+ * The ring grows only while its length is at most this many times the number of its results. Otherwise two sequence
+ * numbers that are far apart could make it huge.
+ */
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {
-  /** Sequence numbers, indexed by sequence number modulo the length, which is a power of two. 0 means empty. */
+  /** The ring: sequence number n is stored at index n modulo the length, which is a power of two. 0 means empty. */
   #sequences: number[] = [];
   #results: string[] = [];
   #count = 0;

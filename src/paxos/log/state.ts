@@ -94,7 +94,7 @@ export type Learner = {
   firstRetainedSlot: Slot;
   /** All slots below this one are applied. */
   appliedBelow: Slot;
-  /** All slots below this one are decided, and this replica still knows the decisions after a crash. */
+  /** All slots below this one are decided, and this replica can restore these decisions from disk. */
   durableBelow: Slot;
   /** Slots at or above `durableBelow` with a decision on disk. These decisions were reported by another replica. */
   readonly persistedDecisionSlots: Set<Slot>;
@@ -168,7 +168,7 @@ type PreVote = {
   readonly preVoteRepliers: Set<NodeId>;
   /** Members that hear no leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /** Members that hear no leader and would still accept proposals of the suspended leader. */
+  /** Members that hear no leader and have promised no ballot above that of the suspended leader. */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -196,7 +196,7 @@ export type Scout = {
    * removed once this replica has proposed its value at its own ballot.
    */
   readonly highestAccepted: Map<Slot, Proposal>;
-  /** One above the highest reported slot. */
+  /** One above the highest slot that a promise reported. */
   endSlot: Slot;
   /**
    * The highest `compactedBelow` in any promise. Lower slots are decided, and an acceptor has dropped them. The leader
@@ -233,7 +233,7 @@ export type Leader = {
   readonly pendingReads: PendingRead[];
   /**
    * The status of each replica, by disk id. Node ids would not be enough, because users may start two processes with
-   * the same one.
+   * the same node id.
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
@@ -247,13 +247,15 @@ export type Leader = {
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
-  /** Number of the configuration whose promises were missing at the last check, or null. */
+  /** The number of the configuration that lacked a quorum of promises at the last check-quorum, or null. */
   unpromisedConfigurationNumber: number | null;
   /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
   appliedAtLastCheck: Slot | null;
   /** The slot that was left empty on purpose, or null. */
   skippedSlot: Slot | null;
-  /** Whether this is the first leader of the log. If so, no promise reported an earlier proposal. */
+  /**
+   * Whether this is the log's first leader, as far as it can tell: nothing is applied, and no promise had a proposal.
+   */
   readonly isFirstLeader: boolean;
   /** The gap that was seen at the last heartbeat; see `fillHole`. */
   holeAtLastHeartbeat: Slot | null;
@@ -310,7 +312,9 @@ export type Follower = {
 /** A membership change that waits for a free slot and for replies; see membership-change.ts. */
 type PendingMembershipChange = {
   readonly command: Command;
-  /** Only replies to this heartbeat and later ones count. Null while no slot is free for the change. */
+  /**
+   * The nonce of the first heartbeat whose replies count for this change. Null while no slot is free for the change.
+   */
   readonly heartbeatNonce: number | null;
 };
 
@@ -330,8 +334,8 @@ export type ExecutedCommand = {
 /** Clients that keep sending requests to this replica although it does not lead; see requests.ts. */
 type RedirectedClients = {
   /**
-   * Counts how often the catch-up timer has fired. Several requests within one tick count as one, because the client
-   * cannot have received the redirect yet.
+   * Number of times that the catch-up timer has fired (ticks). A client's requests within one tick count as one,
+   * because the client may have sent them before it received the redirect.
    */
   tick: number;
   /** Redirected clients by session, ordered by their latest request. */
@@ -367,7 +371,7 @@ type SnapshotState = {
 /** History hashes by slot and node. Each covers all slots below that slot. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
-/** Whether each disk has the same log as this replica, by disk id. Null if that is unknown. */
+/** For each disk id, whether that replica has the same log as this one. Null if that is unknown. */
 type SameLogByDisk = Map<string, boolean | null>;
 
 /** The latest snapshot that each node has stored. A new disk starts without any. */
@@ -503,8 +507,8 @@ export function recordDecision(
   }
   if (known !== undefined || slot < learner.appliedBelow) return false;
   learner.decided.set(slot, proposal);
-  // The commander of a decided slot would otherwise resend forever if members have compacted this slot, because they
-  // never vote on it.
+  // Ends the slot's commander. Members that have compacted the slot never vote on it, so the commander could otherwise
+  // resend forever.
   replica.leader?.commanders.delete(slot);
   effects.push({ type: 'decide', decree: slot, proposal, counted });
   return true;

@@ -22,5 +22,5 @@ export const logTimerWaits = {
 /** Number of times that a candidate sends its prepare before it gives up. */
 export const prepareSendsMax = 10;
 
-/** Maximum number of reads that wait at a leader. Clients resend what was dropped. */
+/** Maximum number of reads that wait at a leader. Further reads are dropped, and clients resend them. */
 export const pendingReadsMax = 20_000;

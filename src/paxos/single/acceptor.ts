@@ -8,7 +8,7 @@ import type { SingleDecreeMessage } from '../message.js';
 import type { Bugs } from '../bugs.js';
 import { getOrAdd } from '../update.js';
 
-/** The memory of an acceptor for one decree. */
+/** The state of an acceptor for one decree. */
 type AcceptorMemory = {
   /** The highest promised ballot. It never decreases. */
   promised: Ballot | null;

@@ -29,8 +29,8 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Submits the planned value after `afterMs`. This is called at the START message, or when a decree is opened. If `asks`
- * is true, the client also asks for the decision later. If it is false, a learner on the same node asks.
+ * Submits the client's planned value after `afterMs`. Called when the START message arrives or a decree is opened.
+ * `asks` says whether the client later queries for the decision. It is false if a learner on the same node does that.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

@@ -244,8 +244,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // An elected node may receive no election messages while it waits for acknowledgements. This does not mean that
-      // the election has stalled. Another timer resends the node's announcement.
+      // A winner that is still announcing the roles may receive no election messages for a while, but the election has
+      // not stalled. Another timer resends the announcement.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':

@@ -29,7 +29,7 @@ type ProposerState = {
   ownValue: string | null;
   /** Number of ballots that this proposer started only to answer a learner's question. */
   queryBallotCount: number;
-  /** Number of times that each node has asked for the decision since `queryBallotCount` last changed. */
+  /** Number of queries from each node since the proposer last started a ballot to answer queries. */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -172,12 +172,12 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
 }
 
 /**
- * Handles a question for the decision. The nodes that knew the decision may have forgotten it, so the proposer runs a
- * ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
+ * Handles a `query` for a decision that this proposer does not know. The nodes that knew it may have forgotten it, so
+ * the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
  *
- * After a restart, the proposer does so at the first question. Otherwise it waits until one node has asked several
- * times, because another proposer may still be working on the decree. The ballot may find nothing, but a value can be
- * chosen later. So the proposer tries again after twice as many questions.
+ * After a restart, the first query starts such a ballot. Otherwise the proposer waits until one node has asked several
+ * times, because another proposer may still be working on the decree. If the ballot finds nothing, a value can still be
+ * chosen later. So the proposer tries again after twice as many queries.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
@@ -321,7 +321,7 @@ function recordChosenProposal(decree: Decree, proposing: ProposerState, proposal
   return [{ type: 'chosen', decree, proposal }, resendTimer(decree, proposing.ballot, 'decision')];
 }
 
-/** One rejection is enough to end the ballot. A rejection of an earlier ballot only raises the next round. */
+/** Ends the ballot at the first rejection. A rejection of an earlier ballot only raises `highestRound`. */
 function handleRejected(
   proposer: Proposer,
   from: NodeId,

@@ -2,7 +2,8 @@
  * The ring election of Chang and Roberts (1979), extended to tolerate crashes. Nodes acknowledge each token, resend it,
  * and skip a neighbour that stays silent. An election without a winner is repeated with a higher number.
  *
- * The winner only announces the roles, which the configuration fixes. No rule of Paxos depends on the election.
+ * The winner only announces the roles; the cluster layout has fixed them already. No rule of Paxos depends on the
+ * election.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';
@@ -117,8 +118,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node that learns of an election sends its own token, so that another node can win if the highest candidate
-  // does not receive messages. Such a candidate would never learn that it won.
+  // Every node that learns of an election sends its own token, even after it has seen a higher one. The highest
+  // candidate might be unable to receive messages and never learn that it won. Another node can then win instead.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -162,8 +163,8 @@ function joinElection(ring: RingElection, election: number): void {
 }
 
 // Announcing the roles. The elected node first tells each node its role, then sends START with all role lists to
-// everyone. Nodes ignore lists that differ from their own configuration. Both messages are resent until they are
-// acknowledged, and START also on request.
+// everyone. Nodes ignore lists that differ from their own layout. Both messages are resent until they are acknowledged.
+// START is also sent to any node that asks for it.
 
 type AnnouncementMessage = Exclude<ElectionMessage, { type: 'token' | 'token-ack' }>;
 
@@ -244,8 +245,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // The leader goes on although some nodes are silent. They have crashed, or they will ask for START after their
-  // return.
+  // The winner stops waiting for silent nodes. If they have crashed, they ask for START after their restart.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 
@@ -259,7 +259,7 @@ export function requestStartMessage(announcement: RoleAnnouncement, attempt: num
   return [send([asked], { type: 'start-query' }), again];
 }
 
-/** Sets the first timer of a node that will ask for the START message. */
+/** Sets the timer after which a node first asks for the START message. */
 export const setStartQueryTimer = (): Effect =>
   setTimer({ type: 'start-query', attempt: 0 }, singleDecreeTimerWaits.startQuery, 0);
 

@@ -13,7 +13,8 @@ export const singleDecreeTimerWaits = {
   startQuery: { minMs: 300, maxMs: 500, growthPercent: 150, ceilingMs: 2000 },
   phaseResend: { minMs: 80, maxMs: 120, growthPercent: 200, ceilingMs: 1000 },
   /**
-   * The wait starts below a round-trip time and doubles, so that one of two rivals soon has enough time for its ballot.
+   * A proposer's wait after a preemption. It starts below a round-trip time and doubles, so that one of two competing
+   * proposers soon has time to finish its ballot.
    */
   backOff: { minMs: 10, maxMs: 60, growthPercent: 200, ceilingMs: 2000 },
   requestRetry: { minMs: 300, maxMs: 450, growthPercent: 130, ceilingMs: 2000 },
@@ -33,8 +34,9 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * Number of times that one node must ask for the decision before an idle proposer starts a ballot to find it. The
- * number doubles with each such ballot, up to the maximum. So a value that is chosen later is found within a minute.
+ * Number of queries from one node after which an idle proposer starts a ballot to find the decision. The number doubles
+ * with each such ballot, up to `queriesBeforeBallotMax`. This cap ensures that a value that is chosen later is still
+ * found within a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;

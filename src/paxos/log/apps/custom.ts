@@ -21,8 +21,8 @@ export type UserStateMachine = {
 type CustomApp = {
   readonly stateMachine: UserStateMachine;
   /**
-   * The file that contains the state machine, so that worker processes and threads can load it, too. Null in a library
-   * call.
+   * The file that contains the state machine, so that worker processes and threads can load it, too. Null if the state
+   * machine was passed through the library API.
    */
   readonly file: string | null;
 };

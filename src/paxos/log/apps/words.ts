@@ -1,6 +1,6 @@
 /**
  * Splits an operation into words. A word goes in double quotes if it contains a space or a quote, or begins with a
- * parenthesis. Within quotes, a backslash precedes each quote and backslash. `(none)` stands for a missing value.
+ * parenthesis. Within quotes, a quote or backslash is escaped with a backslash. `(none)` stands for a missing value.
  */
 
 /** A word of an operation. Null stands for `(none)`. */
