@@ -4,7 +4,7 @@ import type { PaxosMessageType } from '../paxos/message.js';
 
 /**
  * Burst loss (Gilbert-Elliott model). Each link is in a good or a bad state, and every message may change the state. In
- * the bad state, this `lossRatio` replaces the `lossRatio` of the rule.
+ * the bad state, `lossRatio` of this object applies instead of the rule's own.
  */
 export type BurstLoss = {
   /** Probabilities of changing from the good to the bad state, and back. */

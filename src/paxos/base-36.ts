@@ -17,8 +17,8 @@ function parseBase36(text: string, from: number, to: number): number {
 }
 
 /**
- * Numbers below this limit are cached as whole texts. For higher numbers, only the text of the leading digits is
- * cached.
+ * The texts of all numbers below this limit (two digits) are precomputed. For a higher number, the digits before the
+ * last two are cached from the previous call.
  */
 const cachedNumberCount = 36 ** 2;
 const paddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => number.toString(36).padStart(2, '0'));
@@ -55,8 +55,8 @@ export function parseBase36Until(character: number, text: string, from: number):
   return Number.NaN;
 }
 
-// Text format of saved states: a sequence of fields, each as its length in base 36, a colon and the content. A field
-// may contain any text, including other fields.
+// Text format of saved states: a sequence of fields, each written as `length:content` with the length in base 36. A
+// field may contain any text, including other fields.
 
 export const formatField = (field: string): string => `${formatBase36(field.length)}:${field}`;
 

@@ -137,8 +137,8 @@ export function countFittingBatches(
   return index - first;
 }
 
-// A whole batch text parsed into columns of numbers. Hot paths read hundreds of thousands of commands a second, and an
-// object for each would be too slow.
+// A batch text parsed into arrays of numbers. Hot paths read hundreds of thousands of commands a second, and an object
+// for each would be too slow.
 
 /**
  * The commands of a batch as parallel arrays (columns): entry i of each array belongs to command i. The text of a
@@ -231,8 +231,8 @@ function growCommandArrays(arrays: CommandArrays): void {
   arrays.operationEnds.set(operationEnds);
 }
 
-// Results of a client's commands, several in one text: each as `sequence:length:result`. Numbers are in base 36, and
-// the length counts UTF-16 units.
+// Text format of results: `sequence:length:result`, repeated for each command. Numbers are in base 36, and the length
+// counts UTF-16 units.
 
 export type Answer = { readonly sequence: number; readonly result: string };
 

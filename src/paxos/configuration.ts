@@ -22,7 +22,7 @@ export type ClusterLayout = {
   readonly acceptors: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** Names of people that the screens show for the nodes, such as Ann, by node id. */
+  /** Display names by node id, such as Ann. Screens show them instead of the usual labels. */
   readonly names?: readonly string[];
   /** The quorum size of a single-decree cluster, if it is not a majority. */
   readonly quorum?: number;
@@ -49,8 +49,8 @@ export type ClusterLayout = {
 };
 
 /**
- * Settings for programs of the multicast course, which implement an atomic broadcast themselves. Only their output and
- * their datagrams can be observed.
+ * Settings for students' programs from the multicast course (docs/multicast.md), which implement an atomic broadcast
+ * themselves. Only their output and their datagrams can be observed.
  */
 export type MulticastCourseSettings = {
   /** Maximum number of acceptors. A quorum is a majority of this number. */
@@ -65,8 +65,8 @@ export type Protocol = PaxosProtocol | 'guests' | 'course';
 
 /**
  * One function for each protocol, called with that protocol's settings. Everything that differs by protocol goes
- * through this type or through a `Record<Protocol, ...>`. So a new protocol does not compile until each of these places
- * has an entry for it.
+ * through this type or through a `Record<Protocol, ...>`. So when a protocol is added, the compiler points to every
+ * place that needs an entry for it.
  */
 type ByPaxosProtocol<Result> = {
   decrees(): Result;
@@ -128,8 +128,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 };
 
 /**
- * Whether messages carry the sender's disk id. They do in a log and in a broadcast, because a configuration lists its
- * members by node and disk.
+ * Whether messages carry the sender's disk id. They do in a replicated log and in an atomic broadcast, because a
+ * configuration lists its members by node and disk.
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 

@@ -12,8 +12,8 @@ export function digestOfText(text: string): number {
 }
 
 /**
- * Caches the properties of a text that was just decoded from these bytes. Reading the bytes is faster than reading the
- * string.
+ * Caches the digest and other `TextProperties` of a text that was just decoded from these bytes. Reading the bytes is
+ * faster than reading the string.
  */
 export function cacheTextDigest(text: string, bytes: Uint8Array, start: number, end: number): void {
   if (text.length >= cachedTextLengthMin) cacheAsciiProperties(text, bytes, start, end);
@@ -33,7 +33,7 @@ export function utf8LengthBound(text: string): number {
 function cachedPropertiesOf(text: string): CachedProperties {
   const known = cachedProperties[cacheIndexOf(text)];
   if (known !== undefined) return known;
-  // A string that V8 joined from parts is slow to read character by character, so it is encoded first.
+  // A string built by concatenation is slow to read character by character in V8, so it is encoded to bytes first.
   const { written } = encoder.encodeInto(text, encodeBuffer);
   return cacheAsciiProperties(text, encodeBuffer, 0, written) ?? cacheProperties(text, propertiesOf(text));
 }
@@ -84,8 +84,8 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;
 /**
- * Minimum length of a text that counts as a snapshot. Only the latest snapshot is cached, in the last entry, because
- * snapshots grow with the state.
+ * A text of at least this length is assumed to be a snapshot. Snapshots can be huge, so only the latest one is cached,
+ * in the cache's last entry.
  */
 const snapshotLengthMin = 65_536;
 const cachedTexts: string[] = Array(cachedTextsMax + 1).fill('');

@@ -147,8 +147,8 @@ export type Effect =
   /** This node ignored a well-formed message. The reason is one phrase for users. */
   | { readonly type: 'ignored'; readonly from: NodeId; readonly reason: string }
   /**
-   * A hosted program printed a line to its log. `isStray` is true for a line that should have been a message, but is
-   * malformed.
+   * A hosted program printed a line of diagnostic output. `isStray` is true if the line should have been a message, but
+   * is malformed.
    */
   | { readonly type: 'print'; readonly text: string; readonly isStray: boolean }
   | LogEffect;
@@ -212,7 +212,9 @@ export type NonCheckpointRecord =
     }
   /** Decisions that another replica reported, in consecutive slots. */
   | { readonly type: 'log-decided'; readonly first: Slot; readonly proposals: readonly Proposal[] }
-  /** In every slot below `decided`, the value that this node accepted is decided. */
+  /**
+   * All slots below `decided` are decided. Unless a `log-decided` record has a slot's value, it is the accepted one.
+   */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
    * In a replicated log: the initial members, or the configurations that a joining node received. In an atomic

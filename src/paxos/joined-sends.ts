@@ -1,6 +1,6 @@
 /**
- * Merges the messages that one batch of steps sends. Several steps often send the same type of message to the same
- * nodes, and sending one datagram costs as much as executing many commands. A merged message means the same as its
+ * Joins (merges) the messages that one batch of steps sends. Several steps often send the same type of message to the
+ * same nodes, and sending one datagram costs as much as executing many commands. A merged message means the same as its
  * parts, and the protocol itself could have sent it. The driver turns merging off where a trace or dashboard must show
  * what each single step sent.
  */

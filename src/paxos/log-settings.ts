@@ -1,14 +1,14 @@
-/** Settings of a replicated log, which the preset fixes: the first members, the app, and limits. */
+/** Settings of a replicated log, which the preset fixes: the initial members, the app, and limits. */
 import type { NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 import type { AppName } from './app.js';
 
 export type LogSettings = {
-  /** The first members, ascending. The lowest one is the seed, which bootstraps the cluster. */
+  /** The initial members, ascending. The one with the lowest id is the seed, which bootstraps the cluster. */
   readonly members: readonly NodeId[];
   /**
-   * Replicas that are not first members, ascending. They join and learn the log. They can vote once a command adds them
-   * to the members.
+   * Replicas that are not initial members, ascending. They join and learn the log. They can vote once a command adds
+   * them to the members.
    */
   readonly joiners: readonly NodeId[];
   /** Quorum sizes of the first configuration. Every phase-1 quorum intersects every phase-2 quorum. */
@@ -36,8 +36,9 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
- * Serializes the settings of an atomic broadcast, for digests and cluster ids. The configurations of a broadcast do not
- * depend on the window. So the text always contains the window, batch size and snapshot interval of version 0.1.0.
+ * Serializes the settings of an atomic broadcast, for digests and cluster ids. Window, batch size and snapshot interval
+ * may differ between nodes: unlike in a log, configurations do not depend on the window. In their place the text has
+ * the constants of version 0.1.0.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -33,8 +33,8 @@ export type MachineOptions = {
 };
 
 /**
- * The state of a running node, for a dashboard that attaches later. A dump looks like the start of a node that recovers
- * this state from disk.
+ * The state of a running node, for a dashboard that attaches later. It is described as a restart in which the node
+ * recovers this state from disk.
  */
 export type StateDump = {
   /** The records that the node would read from its disk in such a restart. */
@@ -50,8 +50,8 @@ export type Machine = {
   /** Dumps the current state. Absent for nodes that cannot do this: clients, and nodes of single decrees. */
   dumpState?(): StateDump;
   /**
-   * Lists the work that the node has not finished, as sentences. The list is empty once everything is answered and no
-   * message is lost any more. Absent for single decrees.
+   * Lists the work that the node has not finished, as sentences. The list becomes empty once all requests are answered
+   * and the network has stopped losing messages. Absent for single decrees.
    */
   pendingWork?(): readonly string[];
 };

@@ -1,4 +1,7 @@
-/** Members of a log or broadcast: the nodes that may vote. Which members vote on a slot follows from the log itself. */
+/**
+ * Members of a log or broadcast: the nodes that may vote. In a log, earlier slots determine which members vote on a
+ * slot.
+ */
 import type { Ballot, NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 

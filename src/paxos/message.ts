@@ -16,7 +16,7 @@ export type LogMessage =
   | { readonly type: 'read'; readonly session: number; readonly sequence: number; readonly operation: string }
   /** Replica to client: results (see command.ts). */
   | { readonly type: 'client-reply'; readonly session: number; readonly answers: string }
-  /** Replica to client: this replica does not lead. `leader` does, or is null if no leader is known. */
+  /** Replica to client: this replica is not the leader. `leader` names the leader, or is null if none is known. */
   | { readonly type: 'redirect'; readonly session: number; readonly leader: NodeId | null }
   /**
    * Phase 1a, for all slots from `from` on. In an atomic broadcast it carries the proposer's active configuration, and
@@ -132,7 +132,10 @@ export type LogMessage =
   /** The configurations that the sender knows. The joining node then learns the log, but it cannot vote yet. */
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
-/** The state versions of two starts of a node differ by at least this number. */
+/**
+ * An acceptor's `stateVersion` begins at another multiple of this number after each restart, so that it does not
+ * repeat.
+ */
 export const stateVersionsPerStart = 1 << 20;
 
 // Messages of the atomic broadcast. It also uses these messages of the replicated log: slot-prepare, slot-promise,
@@ -401,15 +404,15 @@ export const isLogMessage = (message: { readonly type: string }): message is Log
 export const isBroadcastMessage = (message: { readonly type: string }): message is BroadcastMessage =>
   isBroadcastMessageType(message.type);
 
-/** Returns the ballot of a message, or else the ballot that its sender has promised. */
+/** Returns the message's `ballot`. If it has none, returns its `promised` ballot, or null. */
 export function ballotOf(message: Message): Ballot | null {
   if ('ballot' in message) return message.ballot;
   return 'promised' in message ? message.promised : null;
 }
 
 /**
- * Whether the message carries a vote or uses a ballot. A node accepts such a message only if the sender still has its
- * first disk.
+ * Whether the type is one of the five single-decree messages of phases 1 and 2. A node ignores such a message if the
+ * sender no longer has its original disk.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

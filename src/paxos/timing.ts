@@ -30,12 +30,12 @@ export function delayRangeOf(wait: TimerWait, attempt: number): { readonly minMs
 export const resentDatagramsMax = 16;
 
 /**
- * Number of slots in flight up to which a leader proposes small batches at once. With more slots in flight, the leader
- * collects commands until votes arrive.
+ * While fewer slots than this are in flight, a leader proposes even a small batch at once. Otherwise it collects
+ * commands until a batch is full or votes arrive.
  */
 export const smallBatchesInFlightMax = 4;
 
-/** Maximum number of commands or values in a leader's queue. Clients resend what was dropped. */
+/** Maximum number of commands or values in a leader's queue. Further ones are dropped, and clients resend them. */
 export const queueLengthMax = 200_000;
 /** Maximum number of client sessions that a leader remembers. */
 export const sessionsMax = 10_000;

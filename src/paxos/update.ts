@@ -1,4 +1,4 @@
-/** Changes an object or a collection in place. */
+/** Helpers that change an object or a collection in place. */
 
 /** Sets fields of `target`. Same as `Object.assign`, but a misspelt field does not compile. */
 export const update: <Target extends object>(target: Target, changes: Partial<NoInfer<Target>>) => Target =

@@ -48,8 +48,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status. Before that, the acceptor persists the decisions that the status reports. They must survive a
- * crash, since a new leader does not ask for slots that enough acceptors report as decided.
+ * Creates a status, and first persists the decisions that it reports. They must survive a crash, because a new leader
+ * skips phase 1 for slots that enough acceptors report as decided.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,
@@ -74,8 +74,8 @@ function createAcceptorStatus(
 }
 
 /**
- * Sends a status to the learners, which need the active configuration. If no acceptor knows which one is active, a
- * learner uses the configuration that a quorum of acceptors has persisted.
+ * Sends a status to the learners, which need the active configuration. If no acceptor knows which configuration is
+ * active, a learner uses the one that a quorum of acceptors has persisted.
  */
 function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]): void {
   const configuration = latestConfigurationOf(acceptor);
@@ -110,8 +110,8 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // Without a leader, no heartbeat says which slots are decided. This acceptor asks other acceptors for decisions,
-  // since an acceptor that is behind would delay the next leader.
+  // Without a leader, no heartbeat says which slots are decided, so the acceptor asks the other acceptors. If it stayed
+  // behind, it would delay the next leader's campaign.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

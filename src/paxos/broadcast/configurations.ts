@@ -56,9 +56,9 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run. They do if no node has different disks in them, or if they have a
- * quorum of members in common. The second condition is needed because a configuration that no proposer uses yet may
- * contain another disk for a node.
+ * Whether two configurations belong to the same run. They do if no node id appears in them with different disks, or if
+ * they share a quorum of members. The second case covers a configuration that no proposer uses yet, which may list
+ * another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -57,8 +57,8 @@ export function handleAcceptorStatus(
   raiseHighestRound(proposer, from, disk, status.promised);
   const answeredProbe = probeOfNonce(proposer, status.nonce);
   const before = proposer.reports.get(from);
-  // If the configuration contains this acceptor with another disk, the status is ignored. Otherwise it would replace
-  // the status of the disk that the configuration contains.
+  // Ignores the status if the configuration lists this node id with another disk. It would otherwise overwrite the
+  // status of the real member.
   if (
     proposer.configuration !== null &&
     hasOtherDisk(proposer.configuration, from, disk) &&
@@ -167,7 +167,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // The proposer that formed the configuration will campaign, so the others wait.
+    // A proposer that did not form the first configuration itself backs off, because the one that did will campaign.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -263,8 +263,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // If acceptors are already persisting a configuration with all of these members, the proposer proposes that one, even
-  // if it also contains an acceptor that did not answer.
+  // If acceptors have begun to persist a configuration that includes all of `members`, the proposer continues with that
+  // one. It does so even if that configuration also lists an acceptor that did not answer.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -308,9 +308,9 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Disks of version 0.1.0 do not say which configuration is active. If an acceptor on such a disk has promised a ballot,
- * some configuration was active. The configuration that most acceptors persisted is taken for the active one. A quorum
- * has to persist its members again under a new number.
+ * Guesses the active configuration on disks written by version 0.1.0, which did not record it. If such an acceptor has
+ * promised a ballot, some configuration was active. The function assumes that it is the one that most acceptors
+ * persisted. A quorum must then persist these members again under a new number.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -325,8 +325,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
 const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised === null && status.endSlot === 0;
 
 /**
- * Returns all members of active configurations, and every answering acceptor that is new or belongs to the same run. An
- * acceptor is left out if the list already contains its id with another disk.
+ * Returns the members of the next configuration: all members of active configurations, plus each answering acceptor
+ * that is new or belongs to the same run. If a node id appears with two disks, the one that was listed first stays.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

@@ -58,11 +58,11 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 begins at a slot for which every
- * quorum contains an acceptor that knows all earlier decisions.
+ * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips the slots whose decisions are
+ * known to at least one acceptor of every quorum.
  *
- * If one of these acceptors is far behind, the campaign is postponed once, so that the acceptor can catch up. Otherwise
- * promises would report many slots, and this proposer would propose them all again.
+ * If one of the answering acceptors is far behind, few slots can be skipped: the promises would contain many slots, and
+ * this proposer would propose them all again. So the campaign is postponed once, to let that acceptor catch up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;

@@ -31,18 +31,17 @@ export type Proposer = {
    * It is 0 on a fast network.
    */
   probesOutstanding: number;
-  /** The highest round that this disk has used or received from any node. The next ballot is higher. */
+  /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
-  /** The highest round that this disk has used. The proposer never uses a round twice, not even in another run. */
+  /** The highest round that this proposer has used itself. It never uses a round twice, not even in another run. */
   highestRoundUsed: number;
   /** The highest round that a member of the configuration has reported. */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
-   * The configuration that this proposer asks the acceptors to persist. It has done so since probe `proposedAtProbe`.
-   * Once a quorum has persisted the configuration, `isActive` is true, and the proposer asks the acceptors to persist
-   * that, too.
+   * The configuration that this proposer asks the acceptors to persist, since probe number `proposedAtProbe`. Once a
+   * quorum has persisted it, `isActive` becomes true, and the proposer asks the acceptors to persist that it is active.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -52,13 +51,13 @@ export type Proposer = {
   /** Whether `probeEarly` has sent an extra probe since the last timer tick. */
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
-  /** The first probe that a quorum answered while there was no configuration. */
+  /** The value of `probeCount` when a quorum had first answered, while this proposer still had no configuration. */
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` has reached this number. */
   backOffUntilProbe: number;
   /** The slot at which the last postponed campaign would have begun phase 1; see `startCampaign`. */
   postponedCampaignSlot: number;
-  /** The ballot of the leader that acceptors hear. */
+  /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
@@ -122,7 +121,9 @@ export type AcceptorReport = {
 export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
-  /** All slots below this one are decided, and every quorum contains an acceptor that knows the decisions. */
+  /**
+   * The first slot of phase 1. Lower slots are decided, and every quorum has an acceptor that knows their decisions.
+   */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
@@ -224,7 +225,7 @@ type ForwardedClient = {
    */
   resendCount: number;
   lastProbe: number;
-  /** Number of the probe until which the client's values are forwarded. */
+  /** The client's values are forwarded until `probeCount` reaches this number. */
   forwardUntilProbe: number;
   /** Number of times that this proposer has campaigned because of this client. */
   campaignCount: number;
@@ -235,8 +236,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises the highest known round. Rounds of acceptors that are not members count, too, because these acceptors may have
- * been members when they promised, or may become members later.
+ * Raises the highest known round. Even a round from a non-member counts, because that acceptor may have been a member
+ * when it promised, or may become one later.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;

@@ -118,7 +118,7 @@ const silentClientProbes = 10;
 const forwardingProbesMax = 100;
 /**
  * Number of resends of the same values after which the proposer campaigns against the leader. The number doubles with
- * each such campaign, because a client may submit values that no leader accepts.
+ * each such campaign, because the client might be sending values that no leader would accept.
  */
 const resendsBeforeCampaign = 30;
 /** `resendsBeforeCampaign` doubles at most this number of times. */

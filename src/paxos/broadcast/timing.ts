@@ -22,33 +22,33 @@ export function probeWait(self: NodeId): TimerWait {
   return { minMs, maxMs: minMs + 40, growthPercent: 100, ceilingMs: minMs + 40 };
 }
 
-/** If an acceptor has heard no leader during this number of regular reports, it reports that it hears no leader. */
+/** An acceptor gives up on a silent leader after this number of its regular status messages. */
 export const reportsWithoutLeaderMax = 3;
 /**
  * How long a proposer waits for missing acceptors, counted in probes. After that, it forms a configuration without
  * them, or activates a configuration that they have not persisted.
  */
 export const configurationWaitProbes = 3;
-/** After a preemption, a proposer lets this number of probes pass before it campaigns again. */
+/** After a preemption, a proposer waits for this number of probes before it campaigns again. */
 export const backOffProbes = 3;
 /**
- * Maximum increase of `probesOutstanding` by one late answer. On a slow network all answers are late, so the increases
- * add up until late answers count as recent. A single late answer must not have this effect.
+ * Maximum amount by which one late answer raises `probesOutstanding`. The limit keeps a single very late answer from
+ * making stale answers look recent. On a slow network all answers are late, so the increases add up to the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A campaign is postponed if promises would report more slots than this. Meanwhile, acceptors that are behind catch up.
+ * A campaign is postponed if the promises would contain more slots than this, so that lagging acceptors can catch up.
  */
 export const reportedSlotsMax = 256;
 /**
- * Ticks without an answer before a candidate gives up, and ticks between two quorum checks of a leader. Both are
- * extended by `ticksForProbes` on a slow network.
+ * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
+ * `checkQuorumTicks` ticks. On a slow network, `ticksForProbes` is added to both.
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Converts a delay of `lag` probes to ticks of a candidate or leader. */
+/** Converts a delay of `lag` probe intervals to ticks of the timer of a candidate or leader. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** A leader probes the acceptors once in this number of ticks. */
@@ -63,16 +63,18 @@ export const silentTicksMax = 20;
 export const pendingSlotsMax = 1_024;
 /** Maximum number of proposed values that a learner keeps for one slot, until it knows which one is chosen. */
 export const candidatesPerSlotMax = 4;
-/** Maximum number of questions that a learner sends at once. */
+/** Maximum number of `catch-up` requests that a learner sends at once. */
 export const catchUpRequestsMax = 4;
 /** An answer to `catch-up` has at most this many datagrams, each with at most `decisionsPerMessageMax` decisions. */
 export const decisionMessagesMax = 2;
 export const decisionsPerMessageMax = 500;
 
-/** Minimum and maximum of a client's limit for messages in flight. */
+/** Bounds for a client's `inFlightMax`, the adaptive limit on its messages in flight. */
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
-/** Minimum of a leader's limit for slots in flight, unless its settings allow fewer. */
+/**
+ * Lower bound for a leader's `inFlightMax`, the adaptive limit on its slots in flight. A smaller window overrides it.
+ */
 export const inFlightSlotsMin = 8;
 /** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
 export const queuedCharactersMax = 4_000_000;
@@ -81,7 +83,7 @@ export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */
 export type SizeLimits = {
-  /** Limit for the values of one client message, and for those of one slot. */
+  /** Limit for one batch text, in a client's message or in a slot. */
   readonly batchLength: number;
   /** Limit for all texts of a message together. */
   readonly messageLength: number;
@@ -100,9 +102,9 @@ export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
 export const valueLengthMax = (multicast: MulticastSettings): number =>
   sizeLimitsFor(multicast).batchLength - (batchLengthMax - operationLengthMax);
 
-// Adapts the number of ticks after which messages are resent. If only a few answers are late, messages were lost. If
-// most are late, a machine or the network is busy, and resending everything would make that worse. So the timeout grows
-// first, and only then the number of messages in flight decreases.
+// An adaptive retransmission timeout, in ticks. If only a few answers are overdue, messages were lost, and resending
+// them is enough. If most are overdue, a machine or the network is busy, and resending everything would make that
+// worse. In that case the timeout grows. Once it is at its maximum, the sender reduces its messages in flight.
 
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */
@@ -116,7 +118,7 @@ const earlyRepliesMax = 64;
 
 export const createRetransmissionTimeout = (): RetransmissionTimeout => ({ ticks: 1, earlyReplies: 0 });
 
-/** Records how many of the messages in flight are overdue. Returns true if fewer should be in flight. */
+/** Records that `late` of `all` messages in flight are overdue. Returns true if the sender should reduce its window. */
 export function recordOverdueMessages(timeout: RetransmissionTimeout, late: number, all: number): boolean {
   if (late < 2 || late * 2 <= all) return false;
   timeout.earlyReplies = 0;

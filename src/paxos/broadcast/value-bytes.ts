@@ -1,6 +1,6 @@
 /**
- * Values of an atomic broadcast, which are arbitrary bytes. A string contains one character (U+0000 to U+00FF) for each
- * byte. Users type and read the bytes as UTF-8.
+ * The values of an atomic broadcast are arbitrary bytes. They are stored as strings with one character (U+0000 to
+ * U+00FF) for each byte. Users type and read the bytes as UTF-8.
  */
 
 /** Converts typed text to bytes in UTF-8. */

@@ -32,7 +32,7 @@ type BootstrapProbe = {
   /** A random number that is new each time the seed starts. */
   readonly startNonce: number;
   readonly round: number;
-  /** The disks of replicas that have reported in this round that they know no members, by node. */
+  /** The disk id of each node that has answered `bootstrap-empty` in this round. */
   readonly emptyDiskByNode: Map<NodeId, string>;
   /** The replies of the previous round. */
   readonly previousEmptyDiskByNode: ReadonlyMap<NodeId, string> | null;
@@ -42,9 +42,9 @@ export type Bootstrap = {
   readonly self: NodeId;
   readonly logSettings: LogSettings;
   readonly bugs: Bugs;
-  /** The disk of this replica; null before the first input. */
+  /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
-  /** Whether this node is the seed and does not know of a cluster yet. */
+  /** Whether this node is the seed (the initial member with the lowest id) and knows of no existing cluster. */
   mayBootstrap: boolean;
   /** The latest known disks of other replicas. `members add N` uses these disks. */
   readonly diskByNode: Map<NodeId, string>;
@@ -100,8 +100,8 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Records that a first member knows no members. Replies to earlier rounds do not count. Once all other first members
- * have replied in two rounds, the seed creates the first configuration.
+ * Records that an initial member knows no configuration. Replies to earlier rounds do not count. Once all other initial
+ * members have replied in two rounds, the seed creates the first configuration.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -143,7 +143,7 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // All other first members answered in the first round, but at least one of them does not answer in the second.
+  // All other initial members answered in the first round, but at least one of them does not answer in the second.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -264,7 +264,7 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 // it in reply to `join`. Until that reply arrives, the other replica's ballots, promises, votes and decisions are
 // ignored. Checking membership would not be enough, because a client may have added that replica's disk to this log.
 
-/** The reason why messages of a replica with another log are ignored. */
+/** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
@@ -284,8 +284,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most messages count only if the sender has the same log. If this is
- * unknown, the replica asks the sender for its first members, and ignores the message. The sender resends it later.
+ * Whether this replica may handle the message. Most messages count only if the sender has the same log. If that is
+ * unknown, the replica ignores the message and sends `join` to find out. The sender resends it later.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -315,9 +315,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Compares the members that another replica reports with those of this replica. This shows whether both replicas have
- * the same log. If they do, the decisions of the other replica are requested again, because they have been ignored
- * until now.
+ * Compares another replica's configurations with this replica's, to find out whether both have the same log. If they
+ * do, this replica asks the other for decisions, because it has ignored that replica's messages until now.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -373,8 +372,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the members that this replica reports to others. If the nodes are started by hand, the result includes the
- * first members.
+ * Returns the configurations for a `join-reply`. If the nodes are started by hand, they always include configuration 0,
+ * which identifies the log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;

@@ -130,7 +130,8 @@ export function recordReply(connection: Connection, from: NodeId): void {
 
 /**
  * Follows a redirect: operations that were sent to `from` are sent to `leader` instead. Returns these operations. The
- * result is empty if no unanswered operation was last sent to `from`. Such a redirect is old or answers a broadcast.
+ * result is empty if no unanswered operation is waiting on `from`. That happens if the redirect is stale, or answers a
+ * resend that went to all replicas.
  */
 export function followRedirect(
   connection: Connection,
@@ -221,7 +222,7 @@ function setReceiver(operation: Operation, to: NodeId, tickNow: number): void {
 // The client's unanswered operations: a ring buffer by sequence number, which grows when it is full. Adding and
 // removing take constant time.
 
-/** The party that waits for the result: a lane of the workload (its number), the generated load, or a user. */
+/** Who waits for the result: a lane of the workload (by its index), the generated load, or a user. */
 export type Requester = number | 'load' | 'user';
 
 export type Operation = {
@@ -235,7 +236,7 @@ export type Operation = {
 };
 
 export type OutstandingOperations = {
-  /** The operations, indexed by sequence number modulo the length, which is a power of two. */
+  /** The ring: sequence number n is stored at index n modulo the length, which is a power of two. */
   operationRing: (Operation | null)[];
   /** All sequence numbers up to this one are answered. */
   answeredUpTo: number;
@@ -246,8 +247,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * Maximum distance between the oldest unanswered sequence number and the next one. Replicas keep the results of all
- * commands in between, so without a limit, one late result would let their memory grow forever.
+ * Maximum distance between the oldest unanswered sequence number and the next one to be used. Replicas keep the results
+ * of all commands in between, so without a limit, one late result would let their memory grow forever.
  */
 const sequenceWindowMax = 16_384;
 

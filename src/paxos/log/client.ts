@@ -157,8 +157,8 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Adds "say" to a chat message that begins with "members" but is not a valid membership change. With this prefix, all
- * versions of a replica treat it as a message.
+ * Prefixes "say" to a chat message that begins with "members" but is not a valid membership change. Replicas of any
+ * version then treat it as a chat message.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;
@@ -218,8 +218,8 @@ function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
 }
 
 /**
- * Returns the next operation that may start, or null. The end of the session must come last, because replicas execute
- * nothing after it. So the end of the session waits until everything else is answered and no lane has operations left.
+ * Returns the next operation that may start, or null. Replicas execute nothing of a session after `end-session`, so
+ * that command waits until all other operations are answered and no lane has operations left.
  */
 function takeNextRequest(client: LogClient): PendingRequest | null {
   const { pendingRequests, outstanding, lanes } = client;
@@ -373,7 +373,8 @@ function padOperation(operation: string, bytes: number, filler: keyof typeof cac
 }
 
 /**
- * The first operations open accounts and give them money. If another client has opened them already, that does no harm.
+ * Generates a bank operation. A session's first operations open the accounts and deposit money. It does no harm if
+ * another client has opened them already.
  */
 function bankOperation(choice: number, sequence: number): string {
   if (sequence <= accountCount) return `open a${sequence}`;

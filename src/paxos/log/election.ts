@@ -114,7 +114,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Only members campaign. A suspended leader asks even after its removal, because it may still resume.
+  // Only members campaign. A suspended leader starts a pre-vote even if it is no longer a member, because the replies
+  // may let it resume.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -411,8 +412,8 @@ function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, le
 // Step 6: stepping down.
 
 /**
- * Steps down if `by` is higher than this replica's own ballot, and follows `by` for an election timeout before it
- * campaigns again. Otherwise two candidates could preempt each other forever (duelling proposers).
+ * Steps down if the ballot `by` is higher than this replica's own. The replica then follows that ballot for an election
+ * timeout before it campaigns again. Otherwise two candidates could preempt each other forever (duelling proposers).
  */
 export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, effects: Effect[]): void {
   const { leadership, scout } = replica;
@@ -523,7 +524,8 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // The pending membership change has counted only old replies, so it is dropped. The client resends it.
+  // The heartbeat replies that a pending membership change has collected are stale now. The change is dropped, and the
+  // client resends it.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

@@ -70,8 +70,9 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // Other replicas have compacted slots that this leader has not applied. The leader proposes nothing until it has a
-  // snapshot, because the snapshot may cover later slots, too, and a proposal there could conflict with it.
+  // Other replicas have compacted slots that this leader has not applied. The leader proposes nothing until it has
+  // installed a snapshot. That snapshot may cover later slots, too, and a proposal in one of them could conflict with
+  // it.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -82,11 +83,11 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   let isFree = false;
   while (leader.nextSlot < end) {
     const slot = leader.nextSlot;
-    // The members of this slot are unknown until the slot that is one window earlier has been applied.
+    // The members that vote on slot s are known only once slot s - window has been applied.
     const configuration = configurationAt(membership, slot, learner.appliedBelow);
     if (configuration === null) break;
-    // The leader must wait for promises from a quorum of this slot's members. Until then, a value may have been chosen
-    // there that no promise has reported.
+    // The leader must wait for promises from a quorum of this slot's members. Without them it could miss a value that
+    // was already chosen in this slot.
     if (!hasPromisesFor(scout, configuration, slot) && !replica.bugs.has('fills-holes-early')) break;
     if (isSkippedOnPurpose(replica, leader, scout, slot)) {
       leader.skippedSlot = slot;
@@ -134,15 +135,14 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // A membership change takes effect some slots later. If there are no commands for the slots in between, no-ops fill
-  // them.
+  // A membership change takes effect one window later. If no commands wait, no-ops fill the slots until then.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
 
 /**
- * Whether to leave this slot empty, for the preset that shows how a gap is repaired. A slot with a reported value is
- * never left empty, because that value may be chosen.
+ * Whether to leave this slot empty, for the preset that shows how a gap is repaired. A slot for which a promise
+ * reported a value is never left empty, because that value might have been chosen.
  */
 function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Scout, slot: Slot): boolean {
   const isMeant = slot === logSettings.skipSlot && slot >= scout.endSlot;
@@ -284,8 +284,8 @@ function fitsSameDatagram(
   return others.length === to.length && others.every((node, index) => node === to[index]);
 }
 
-// The queue of commands that wait for a slot. The queue contains the texts in which the commands arrived. A batch
-// consists of whole texts.
+// The queue of commands that wait for a slot. It stores the batch texts of the clients' requests, not single commands.
+// The batch of a slot joins whole texts and never splits one.
 
 function createCommandQueue(): CommandQueue {
   return { commandTexts: [], commandCounts: [], firstWaitingIndex: 0, commandCount: 0, characterCount: 0 };

@@ -54,8 +54,8 @@ export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: S
 }
 
 /**
- * Records decisions for values that this replica accepted late, when the leader had already said that their slots are
- * decided.
+ * Handles a late accept: the leader has already said that its slots are decided, so the values just accepted are
+ * decisions.
  */
 export function decideLateAcceptedSlots(
   replica: Replica,
@@ -84,9 +84,9 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Persists that all applied slots are decided, so that they survive a crash of this replica. Removed members may only
- * be switched off once enough replicas have done this. This is only called in steps that write to disk or reply anyway,
- * so that no client has to wait for an additional write.
+ * Persists that all applied slots are decided, so that they survive a crash of this replica. Users must not switch off
+ * removed members before enough replicas have done this. To add no latency for clients, call it only in steps that
+ * write to disk or reply anyway.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -95,8 +95,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // A decision needs a record of its own if this replica has not accepted the value. An example is a leader that is
-    // not a member of the slot's configuration.
+    // A decision needs its own record if it cannot be restored from this replica's vote. For example, a leader that is
+    // not a member of the slot's configuration has not voted.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;
@@ -182,26 +182,22 @@ export function reportChatLines({ learner }: Replica, effects: Effect[]): void {
 // a snapshot if the sender has compacted these slots. A replica never reports accepted values as decisions, because
 // they are only votes.
 
-/**
- * Asks the replica `from` for missing slots, as soon as one of these slots is known to be decided. Only one request is
- * pending at a time.
- */
+/** Asks the replica `from` for missing slots, if any of them is known to be decided. At most one request is pending. */
 export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: Effect[]): void {
   const { learner, snapshots } = replica;
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // The next slot is already decided. It is not applied because its members are unknown, and a catch-up request would
-  // not help.
+  // The next slot is decided, but cannot be applied until its members are known. A catch-up request would not help.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
 }
 
 /**
- * Asks for missing slots if nothing was applied since the last tick. It asks the leader and the other replicas in turn,
- * because the leader may not receive messages from this replica. If there is no leader, it asks even when it knows of
- * no missing slot. The last decisions may have been lost on the way, and without a leader no heartbeat reports them.
+ * Asks for missing slots if nothing was applied since the last tick. Requests alternate between the leader and the
+ * other replicas, in case messages from this replica do not reach the leader. Without a leader, the replica asks even
+ * if it knows of no missing slot: the latest decisions may have been lost, and no heartbeat would reveal that.
  */
 export function handleCatchUpTimer(replica: Replica, attempt: number, effects: Effect[]): void {
   const { learner, snapshots, replicas, self } = replica;
@@ -219,8 +215,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // This replica cannot apply decisions before it knows the first members. A snapshot would contain the members,
-      // but a replica that still has all slots sends decisions instead.
+      // This replica cannot apply decisions until it knows the initial members, so it asks for them, too. A snapshot
+      // would contain the members, but a replica that has compacted nothing replies with decisions instead.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;

@@ -64,8 +64,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Handles the case that no slot is free for the pending change, which goes on waiting. The replies that have arrived no
- * longer count, because their senders may be down by the time a slot is free.
+ * Keeps the pending change waiting while no slot is free for it. The heartbeat replies so far no longer count, because
+ * their senders may be down by the time a slot is free.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -123,8 +123,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Returns the members for which `holds` is false. The result is empty if `holds` is true for enough members to form
- * both quorums.
+ * Returns the members that fail the test `holds`. Returns an empty list if the members that pass are enough for both
+ * quorums.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -158,7 +158,7 @@ export function recordFollowerStatus(
   });
 }
 
-/** Adds the result of a membership change to `answers`, or keeps it until enough new members have the log. */
+/** Adds the result of a membership change to `answers`, or holds it back until enough new members have caught up. */
 export function answerChangeWhenSafe(
   replica: Replica,
   leader: Leader,
@@ -169,8 +169,8 @@ export function answerChangeWhenSafe(
   if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
     addAnswer(answers, session, sequence, result);
   } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
-    // The removed members are taken from the operation, because a leader that started from a snapshot may not know
-    // them.
+    // The removed members are parsed from the command's text, because a leader that started from a snapshot may not
+    // know the configuration before the change.
     leader.incompleteChanges.push({
       session,
       sequence,
@@ -208,7 +208,7 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
   return newest === null ? [] : membersMissingForQuorum(newest, holdsLog);
 }
 
-/** Reports the members without the log, and the removed members. An unchanged report is not repeated. */
+/** Emits a `blocked` effect with the members that lack the log and the removed members, unless both are unchanged. */
 function reportMembersLackingLog(
   leader: Leader,
   nodes: readonly NodeId[],

@@ -13,8 +13,8 @@ export type Membership = {
   readonly initialQuorums: QuorumSizes | null;
   /**
    * The known configurations, in ascending order of `from`. The first one is the oldest that is still needed, and the
-   * last one may not be active yet. The list is empty at a joining node that waits for a snapshot, because such a node
-   * cannot learn the log from its beginning. The list is never changed in place, because messages contain it.
+   * last one may not be active yet. The list is empty at a joining node that lacks configuration 0: it cannot replay
+   * the log from slot 0, and waits for a snapshot. The list is never changed in place, because messages contain it.
    */
   configurations: readonly MemberConfiguration[];
   /** Number of times that each node was added. Each addition gives the node a new member id. */
@@ -95,7 +95,7 @@ export function configurationAfterChange(membership: Membership, operation: stri
   return nextConfiguration(membership, base, base.from, parsed.change);
 }
 
-/** Drops configurations that ended before `slot`. The replica must have dropped all lower slots, too. */
+/** Drops the configurations that only vote on slots below `slot`. The replica must have compacted these slots. */
 export function dropOldConfigurations(membership: Membership, slot: Slot): void {
   membership.configurations = configurationsFrom(membership, slot);
 }
@@ -149,9 +149,9 @@ function nextConfiguration(
 }
 
 /**
- * Returns the quorum sizes of a new configuration. The sizes stay the same if the number of members stays the same.
- * Otherwise the initial sizes are used if they fit the new number of members exactly. If they do not fit, both quorums
- * are majorities.
+ * Returns the quorum sizes of a new configuration. If the number of members is unchanged, so are the sizes. Otherwise
+ * the initial sizes are used if phase1 + phase2 is exactly one more than the new number of members. In all other cases
+ * both quorums are majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
   if (base.members.length === size) return base.quorums;
@@ -189,7 +189,7 @@ export function loadMembership(text: string): Membership {
     configurations: lines.map(parseConfiguration),
     additionCountByNode: new Map(timesAdded),
   };
-  // The text is valid only if saving the result gives the same text again.
+  // Validates the text by a round trip: serializing the parsed membership must give the same text.
   const first = membership.configurations[0];
   if (first === undefined || saveMembership(membership, first.from) !== text) {
     throw new Error(`this is no membership: ${text.slice(0, 60)}`);

@@ -261,7 +261,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
   switch (message.type) {
     // Messages of elections, and proposals and votes for slots:
     case 'slot-prepare':
-      // If this replica promised a higher ballot than its own, it steps down and gives the candidate time to win.
+      // After it promises another replica's ballot, this replica steps down and gives that candidate time to win.
       if (handlePrepare(replica, from, disk, message, effects))
         followBallot(replica, message.ballot, message.from, effects);
       break;
@@ -541,7 +541,7 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));
 
-/** Returns the members that a `join-reply` reports, or null if this replica knows none. */
+/** Returns the content of this replica's `join-reply`, or null if it does not know the members. */
 function knownMembersOf(replica: Replica) {
   const configurations = configurationsToSend(replica);
   return configurations === null ? null : { configurations, applied: replica.learner.appliedBelow };

@@ -78,7 +78,7 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 
 /**
  * Returns the requested part. If that snapshot is no longer stored, returns the first part of the latest one. Returns
- * null if this replica has no snapshot of a higher slot.
+ * null if the latest one is not newer than the requested one either.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,

@@ -25,9 +25,7 @@ import {
 import { getOrAdd, update } from '../update.js';
 import type { MemberConfiguration } from '../members.js';
 
-/**
- * Takes a snapshot if this slot is due. Called after each applied slot. All replicas take snapshots at the same slots.
- */
+/** Takes a snapshot if one is due. Called after each applied slot. All replicas take snapshots at the same slots. */
 export function takeSnapshotIfDue(replica: Replica, effects: Effect[]): void {
   const { learner, membership, logSettings } = replica;
   if (membership === null || learner.appliedBelow % logSettings.snapshotEvery !== 0) return;
@@ -198,8 +196,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // Some decisions after the snapshot may already be durable, if the snapshot interval changed at a restart. The
-  // checkpoint must keep them.
+  // If the snapshot interval changed at a restart, decisions after the snapshot may already be durable. The checkpoint
+  // must keep them.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -211,8 +209,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 }
 
 /**
- * Whether the accepted value on disk is enough to restore this decision after a restart. A vote at a lower ballot is
- * not enough, even for the same value, because a proposal with a ballot between the two could still replace it.
+ * Whether this decision can be restored from the accepted value on disk. That requires a vote at the decision's ballot
+ * or a higher one. A vote at a lower ballot is not enough, even for the same value: a late accept with a ballot between
+ * the two could still overwrite it.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -258,8 +257,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot with an accepted value on disk, because the acceptor has not dropped that
- * slot. Call this after all records are restored.
+ * Lowers `compactedBelow` if the disk still has accepted values in lower slots, which shows that these slots were not
+ * dropped. Call this after all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -324,8 +323,8 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 }
 
 /**
- * Returns the slot below which the log may be compacted. Enough members of each current and later configuration have a
- * snapshot of all lower slots on disk.
+ * Returns the slot below which the log may be compacted: in the current configuration and in each later one, enough
+ * members have these slots in a snapshot on disk.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>

@@ -80,7 +80,7 @@ export function executeBatch(
   executor: Executor,
   batch: string,
   changeMembers: ChangeMembers,
-  /** Called with each command that has a result. The object is reused for the next command. */
+  /** Called for each command that has a result. The `command` object is reused for the next call. */
   answer: (command: Readonly<CommandInText>, result: string) => void,
 ): void {
   const row = parseCommands(batch);
@@ -323,8 +323,8 @@ export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): E
   };
 }
 
-// Results of one session by sequence number. Consecutive numbers are stored in a ring that grows with them, which is
-// faster than a Map. The few other numbers are stored apart.
+// Results of one session by sequence number. Consecutive numbers go into a growing ring buffer, which is faster than a
+// Map. The few numbers that do not fit go into a Map.
 
 /** The part of a Map's interface that results need. */
 type ResultsBySequence = {

@@ -1,6 +1,6 @@
 /**
- * The state of a replica: plain data, which only its steps change. The file also answers the questions that several
- * roles ask: who may vote, which slots the promises cover, and what is decided.
+ * The state of a replica: plain data, which only its steps change. This file also has the helpers that several roles
+ * share: who may vote, which slots the promises cover, and what is decided.
  */
 import { type Ballot, decreeNumber, type NodeId, type Proposal, type Slot, maxSlot, slotPlus } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -59,7 +59,7 @@ export function createReplica(self: NodeId, logSettings: LogSettings, bugs: Bugs
   };
 }
 
-// The states of the roles. The functions that work with them are in the files of the same names.
+// The state of each role. Its functions are in the file named after the role, such as acceptor.ts.
 
 export type Acceptor = {
   /** The highest promised ballot. It never decreases. */
@@ -70,7 +70,10 @@ export type Acceptor = {
   compactedBelow: Slot;
   /** One above the highest accepted slot. */
   endSlot: Slot;
-  /** Changes with each accepted value and at each start, so that a scout never combines promise parts of two states. */
+  /**
+   * Changes with each accepted value and at each start. Promise parts carry it, so that a scout never combines parts
+   * that describe different states of the acceptor.
+   */
   stateVersion: number;
 };
 
@@ -96,13 +99,13 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore these decisions from disk. */
   durableBelow: Slot;
-  /** Slots at or above `durableBelow` with a decision on disk. These decisions were reported by another replica. */
+  /** Slots at or above `durableBelow` whose decision came from another replica and is already on disk. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
   /** The leader of this ballot said that all slots below `decided` are decided. */
   leaderDecidedBelow: { ballot: Ballot | null; decided: Slot };
-  /** The highest slot below which another replica has reported all slots as decided. */
+  /** All slots below this one are decided, according to some other replica. */
   peersDecidedBelow: Slot;
   /** One above the highest slot that any replica has accepted or learned, as far as this replica knows. */
   endSlot: Slot;
@@ -188,12 +191,12 @@ export type Scout = {
   readonly ballot: Ballot;
   /** First slot that the prepare covers. It moves up when the prepare goes to the members of a later configuration. */
   prepareFromSlot: Slot;
-  /** The first slot that each complete promise covers, by member id. */
+  /** For each member id, the first slot that the member's complete promise covers. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
-   * The accepted proposal with the highest ballot in each slot, as far as complete promises report one. A proposal is
-   * removed once this replica has proposed its value at its own ballot.
+   * For each slot, the proposal with the highest ballot among the complete promises. An entry is removed once this
+   * replica has proposed that value itself.
    */
   readonly highestAccepted: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
@@ -203,7 +206,7 @@ export type Scout = {
    * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
-  /** For each configuration, by its number: the first slot that is covered by promises from a quorum. */
+  /** For each configuration number, the first slot that the promises of a quorum cover. */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
@@ -357,18 +360,15 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * For each disk, whether its log is the same as that of this replica. Null if a supervisor starts the nodes, because
+   * For each disk id, whether that replica has the same log as this one. Null if a supervisor starts the nodes, because
    * then there is only one log.
    */
   sameLogByDisk: SameLogByDisk | null;
-  /**
-   * Configuration 0, whose disks identify the log. Null if this replica does not know it, because its records come from
-   * version 0.1.0.
-   */
+  /** Configuration 0, whose disk ids identify the log. Null if it is unknown, as on a disk written by version 0.1.0. */
   initialConfiguration: MemberConfiguration | null;
 };
 
-/** History hashes by slot and node. Each covers all slots below that slot. */
+/** The history hash that each node has computed at each slot. A hash covers all slots below its slot. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
 /** For each disk id, whether that replica has the same log as this one. Null if that is unknown. */
@@ -389,9 +389,9 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members from the beginning of its log. The first members are part of the replicated
- * state. So a joining node that knows only later members must wait for a snapshot, or for a replica that remembers the
- * first ones.
+ * Whether this replica knows the members that it needs to apply slots. They are part of the replicated state, so
+ * replaying the log from slot 0 requires the initial members. A joining node that has only received later
+ * configurations must wait for a snapshot, or for a replica that still has configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -450,10 +450,10 @@ export function memberInConfiguration(
 export const ownMember = (replica: Replica): Member | null => latestMember(replica, replica.self, replica.ownDiskId);
 
 /**
- * Whether this node and disk may use the ballot. A node with a new disk is another member, so it may not use the old
- * member id. An unknown member id counts as valid, because its member may have been removed before this replica's
- * snapshot, or added in slots that are missing here. This is safe: each id belongs to one member only, and a replica
- * uses only its own id.
+ * Whether the sender (node and disk) owns the member id in this ballot. A node with a new disk is a different member,
+ * so it does not own its old id. An unknown member id is accepted: that member may have been removed before this
+ * replica's snapshot, or added in slots that this replica lacks. This is safe, because each id belongs to one member
+ * only, and a replica uses only its own id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -515,8 +515,8 @@ export function recordDecision(
 }
 
 /**
- * Stops the replica after it has seen a contradiction that no correct run contains. Any further message could be wrong,
- * so the replica only reports the reason.
+ * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. Any message that it sent from
+ * now on could be wrong, so it only writes the reason to the trace.
  */
 export function stopReplica(replica: Replica, reason: string, effects: Effect[]): void {
   update(replica, { isStopped: true, leader: null, scout: null });

@@ -14,9 +14,7 @@ export type Client = {
   readonly task: ClientTask;
   readonly proposers: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /**
-   * A random number that is new each time the client starts, so that proposers can tell a resend from a new request.
-   */
+  /** A random number that is new each time the client starts. Together with `sequence` it identifies a request. */
   session: number;
   sequence: number;
   /** The latest request in each decree. Any report of the decision answers it. */
@@ -50,8 +48,8 @@ export function setClientQueryTimer(client: Client, decree: Decree): Effect[] {
 }
 
 /**
- * Submits a value to this proposer, or to the planned proposer if `proposer` is null. If the decree is already decided,
- * the client learns the decision.
+ * Submits a value to `proposer`, or to the client's default proposer if that is null. If the decree is already decided,
+ * the proposer replies with the decision.
  */
 export function submitValue(client: Client, decree: Decree, value: string, proposer: NodeId | null): Effect[] {
   const planned = client.proposers[client.task.proposerIndex % client.proposers.length];

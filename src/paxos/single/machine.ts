@@ -198,8 +198,8 @@ const concatEffects = (effects: Effect[], more: Effect[]): Effect[] =>
   effects.length === 0 ? more : [...effects, ...more];
 
 /**
- * Returns why a message does not count, or null if it does. The sender must have the role for this message, and it must
- * own the ballot.
+ * Returns an `ignored` effect if the message is invalid, otherwise null. The sender must have the role that sends this
+ * type of message, and a prepare or accept must carry the sender's own ballot.
  */
 function ignoreIfInvalid(node: SingleDecreeNode, from: NodeId, message: SingleDecreeMessage): Effect | null {
   const { proposers, acceptors, learners } = node.configuration;

@@ -27,7 +27,7 @@ type ProposerState = {
   highestRound: number;
   /** The first value that a client requested. The proposer uses it unless a promise reports another one. */
   ownValue: string | null;
-  /** Number of ballots that this proposer started only to answer a learner's question. */
+  /** Number of ballots that this proposer started only to answer queries for the decision. */
   queryBallotCount: number;
   /** Number of queries from each node since the proposer last started a ballot to answer queries. */
   readonly queriesByNode: Map<NodeId, number>;
@@ -43,7 +43,7 @@ type ProposerState = {
   preemptionCount: number;
   /** Timers that fired while this decree was inactive. They are handled when a node asks for the decision. */
   postponedTimers: readonly ProposerTimer[];
-  /** Number of timers that are still handled although the decree is inactive, because a node asked for the decision. */
+  /** Number of timers that the proposer will still handle for this inactive decree; see `reactivateDecree`. */
   timersBeforePostponing: number;
   decided: Proposal | null;
   /** Learners that know the decision. */
@@ -164,7 +164,9 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
 }
 
-/** Handles the postponed timers. So the current ballot continues where it stopped, and replies to it still count. */
+/**
+ * Handles the postponed timers, so that the current ballot continues where it stopped and replies to it still count.
+ */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;
   proposing.postponedTimers = [];
@@ -214,15 +216,15 @@ function startBallot(proposer: Proposer, decree: Decree, proposing: ProposerStat
   ];
 }
 
-/** Returns the value that a bug proposes without phase 1, or null. */
+/** Returns a value to propose without phase 1. The result is null unless a bug that skips phase 1 is switched on. */
 function valueWithoutPrepare(bugs: Bugs, { ownValue, proposal }: ProposerState): string | null {
   if (bugs.has('skips-prepare')) return ownValue;
   return bugs.has('proposes-again-unprepared') && proposal !== null ? proposal.value : null;
 }
 
 /**
- * Phase 2a, once a quorum has promised. The value is that of the highest-numbered accepted proposal which the promises
- * report. If there is none, the proposer uses its own value.
+ * Starts phase 2a once a quorum has promised. If the promises contain accepted proposals, the proposer adopts the value
+ * of the one with the highest ballot. Otherwise it uses its own value.
  */
 function handlePromise(
   proposer: Proposer,

@@ -128,7 +128,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node sent this token before a restart, and has not taken part in the election since.
+  // An idle node has sent no token in this election since it started. So this token is from before a restart.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -180,7 +180,7 @@ export type RoleAnnouncement = {
     phase: 'role' | 'start';
     readonly acknowledgedBy: Set<NodeId>;
   } | null;
-  /** The START message that this node follows. Null before it arrives. */
+  /** The election number and the winner, from the first START message. Null before it arrives. */
   electionResult: { readonly election: number; readonly leader: NodeId } | null;
 };
 

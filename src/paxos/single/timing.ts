@@ -44,12 +44,12 @@ export const queriesBeforeBallotMax = 16;
 export const requestSendsMax = 2;
 
 /**
- * Number of latest decrees that nodes work on. For older undecided decrees, nodes stop resending until some node asks
- * for the decision. Otherwise each of these decrees would cause traffic forever.
+ * Number of most recent decrees that are active. Older decrees are inactive: if one is undecided, nodes stop resending
+ * its messages until some node asks for the decision. Otherwise each of them would cause traffic forever.
  */
 export const activeDecreesMax = 8;
 /**
- * Number of timers that a proposer still handles after a question about an inactive decree. This is enough to resend
+ * Number of timers that a proposer handles after a node has asked about an inactive decree. This is enough to resend
  * some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

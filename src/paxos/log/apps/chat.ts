@@ -22,7 +22,7 @@ export const chat: App<Chat> = {
   execute(state, operation) {
     if (chat.isRead(operation)) return chat.read(state, operation);
     const said = operation.startsWith('say ') ? operation.slice(4) : operation;
-    // A message is always one line of the log, so control characters become spaces.
+    // A message must stay on one line, so control characters become spaces.
     const line = said.replace(/[^\P{Cc}\t]+/gu, ' ').trim();
     if (line === '' || line === 'say') return 'no: nothing was said';
     state.lines.push(detachedCopy(line));
@@ -49,7 +49,9 @@ export const chat: App<Chat> = {
   chatLines: ({ lines }) => lines,
 };
 
-/** Returns the messages after this one, oldest first: as many as fit in a result, and at least one if there is any. */
+/**
+ * Returns the messages after message `number`, oldest first: as many as fit in a result, but at least one if any exist.
+ */
 function messagesAfter(lines: readonly string[], number: number): string {
   let row = '';
   for (let index = number; index < lines.length; index++) {

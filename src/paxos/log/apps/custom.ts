@@ -1,7 +1,7 @@
 /**
- * The state machine of a user, in place of the built-in apps. Only the command line and the library can register such a
- * state machine, because no preset, recording or scenario can name code. A process that lacks this code, such as a
- * client or the checker of a recording, uses a placeholder that returns no results.
+ * Runs a user's state machine in place of the built-in apps. Only the command line and the library API can register
+ * one, because presets, recordings and scenarios cannot refer to code. A process that has not loaded the code, such as
+ * a client or the checker of a recording, uses a placeholder that returns empty results.
  */
 import type { App } from '../../app.js';
 import { operationLengthMax } from '../../command.js';

@@ -1,7 +1,7 @@
 /**
  * Key-value store: `put KEY VALUE`, `get KEY`, `delete KEY`, `cas KEY OLD NEW` (compare and set), `append KEY TEXT`. A
- * missing key has the value `(none)`, which `cas` also accepts as OLD. `get` returns the value. The others return `ok`,
- * or `no: ` and the reason.
+ * missing key has the value `(none)`, which `cas` also accepts as OLD. `get` returns the value. All other operations
+ * return `ok`, or `no: ` and the reason.
  */
 import { formatField, parsePairs } from '../../base-36.js';
 import type { App } from '../../app.js';
