@@ -3,7 +3,7 @@
  * receivers at once. The rules are added before the first worker starts, and removed at the end of the run. If this
  * program is killed, the guard removes them.
  */
-import { execFile } from 'node:child_process';
+import { execa } from 'execa';
 import { type MulticastGroup, groupNames } from '../paxos/groups.js';
 import type { FaultRule } from '../faults/settings.js';
 import type { Preset } from '../schema/preset.js';
@@ -53,23 +53,20 @@ const isLossOnly = ({ duplicateRatio, delayMaxMs, reorderRatio, burst, isHeld }:
 export const addDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-I', drop);
 export const removeDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-D', drop);
 
-function runIptables(verb: '-I' | '-D', { address, port, probabilityText }: KernelDropRule): Promise<void> {
+async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }: KernelDropRule): Promise<void> {
   const match = ['INPUT', '-d', address, '-p', 'udp', '--dport', String(port)];
   const chance = ['-m', 'statistic', '--mode', 'random', '--probability', probabilityText, '-j', 'DROP'];
   // iptables is in /sbin, which the PATH of a user with sudo may not contain.
-  const env = { ...process.env, PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
-  return new Promise((resolve, reject) => {
-    execFile('iptables', ['-w', '5', verb, ...match, ...chance], { env, timeout: 10_000 }, (error, _stdout, stderr) => {
-      if (error === null) resolve();
-      else reject(new Error(iptablesErrorText(error, stderr)));
-    });
-  });
-}
-
-function iptablesErrorText(error: Error, stderr: string): string {
-  const found =
-    'code' in error && error.code === 'ENOENT'
-      ? 'iptables was not found'
-      : (stderr.trim().split('\n')[0] ?? error.message);
-  return `--netem kernel needs root and iptables (${found}); without --netem the nodes lose messages themselves`;
+  const env = { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
+  const options = { env, stdin: 'ignore', timeout: 10_000, reject: false } as const;
+  const { failed, code, stderr, shortMessage } = await execa(
+    'iptables',
+    ['-w', '5', verb, ...match, ...chance],
+    options,
+  );
+  if (!failed) return;
+  const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
+  throw new Error(
+    `--netem kernel needs root and iptables (${found}); without --netem the nodes lose messages themselves`,
+  );
 }

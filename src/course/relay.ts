@@ -2,7 +2,7 @@
  * Starts the relay process. It runs in a separate network namespace if this user may create one, else in the network of
  * this machine.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { execa } from 'execa';
 import { localAddresses } from '../hosts/host-addresses.js';
 import { userId } from '../schema/discovery-file.js';
 import {
@@ -121,13 +121,13 @@ async function tryStartRelay(
     process.execPath,
     ...relayArguments,
   ];
-  const child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
+  const child = execa(command, words, { stderr: 'inherit', detached: true, buffer: false, reject: false });
   const { stdin, stdout } = child;
   stdin.on('error', () => {}); // A failed write means that the relay has exited, which is handled below.
+  const exited = child.then(() => {});
   let isClosing = false;
   const isReady = new Promise<boolean | null>((resolve) => {
-    child.once('error', () => resolve(null));
-    child.once('exit', () => resolve(null));
+    void exited.then(() => resolve(null));
     readFrames(stdout, {
       onMessage(message) {
         const event = message as RelayEvent;
@@ -140,7 +140,6 @@ async function tryStartRelay(
   const isMulticastLocal = await isReady;
   const { pid } = child;
   if (isMulticastLocal === null || pid === undefined) return null;
-  const exited = waitForExit(child);
   void exited.then(() => {
     if (!isClosing) handlers.onUnexpectedExit();
   });
@@ -158,9 +157,3 @@ async function tryStartRelay(
     },
   };
 }
-
-const waitForExit = (child: ChildProcess): Promise<void> =>
-  new Promise((resolve) => {
-    if (child.exitCode !== null || child.signalCode !== null) resolve();
-    else child.once('exit', () => resolve());
-  });

@@ -2,9 +2,9 @@
  * The process of one hosted program, in its own process group. Only programs that the command line names are started.
  * Their output is untrusted, so its length is limited.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { execa, type ResultPromise } from 'execa';
 import { processorTicks } from '../cluster/worker-wait.js';
 import { errorReason } from '../schema/system-reason.js';
 import type { ProgramOutput } from './program-output.js';
@@ -59,10 +59,7 @@ const killRetryMs = 10;
  */
 const flushVariable = 'PYTHONUNBUFFERED';
 
-function programEnvironment(variables: { readonly [name: string]: string }): NodeJS.ProcessEnv {
-  const { [flushVariable]: _, ...ours } = process.env;
-  return { ...ours, ...variables };
-}
+const processOptions = { detached: true, buffer: false, reject: false } as const;
 
 export class Program {
   readonly pid: number;
@@ -81,7 +78,7 @@ export class Program {
   readonly output: ProgramOutput;
   /** Returns the text that the program has printed on standard output after its last newline. */
   readonly unfinishedLine: () => string;
-  readonly #child: ChildProcess;
+  readonly #child: ResultPromise<typeof processOptions>;
   readonly #environmentMarker: string;
   #isStoppedByPattern = false;
   #stopTimer: NodeJS.Timeout | null = null;
@@ -96,11 +93,10 @@ export class Program {
     const [name = '', value = ''] = options.environmentMarker.split('=');
     this.#environmentMarker = options.environmentMarker;
     this.output = options.output;
-    const child = spawn(options.command, options.commandArguments, {
+    const child = execa(options.command, options.commandArguments, {
+      ...processOptions,
       cwd: options.folder,
-      env: programEnvironment({ ...options.environment, [name]: value }),
-      detached: true,
-      stdio: ['pipe', 'pipe', 'pipe'],
+      env: { [flushVariable]: undefined, ...options.environment, [name]: value },
     });
     this.#child = child;
     this.pid = child.pid ?? 0;
@@ -221,10 +217,10 @@ export class Program {
   }
 
   async #waitForExit(): Promise<ProgramExit> {
-    const closed = new Promise((resolve) => this.#child.once('close', resolve));
+    // The result of execa waits for the end of the output, too, which a child of the program may keep open.
     const exit = await new Promise<ProgramExit>((resolve) => {
-      this.#child.once('error', (error: NodeJS.ErrnoException) => {
-        this.startFailure = error.code === 'ENOENT' ? 'there is no such program' : errorReason(error);
+      void this.#child.then(({ code, cause }) => {
+        if (this.pid === 0) this.startFailure = code === 'ENOENT' ? 'there is no such program' : errorReason(cause);
         resolve({ code: null, signal: null });
       });
       this.#child.once('exit', (code, signal) => resolve({ code, signal }));
@@ -237,7 +233,7 @@ export class Program {
     // Child processes that outlive the program could still answer in its name, so they are killed.
     this.#signal('SIGKILL');
     await killProcessesWithMarker(this.#environmentMarker);
-    await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, outputDrainMs))]);
+    await Promise.race([this.#child, new Promise((resolve) => setTimeout(resolve, outputDrainMs))]);
     this.hasExited = true;
     this.#child.stdin?.destroy();
     this.#child.stdout?.destroy();

@@ -24,7 +24,6 @@ import { listClipboardText } from './faults/fault-panel.js';
 import { plainMessageText } from './panes/message-pane.js';
 import { currentPage, plainPageText } from './pages/page.js';
 import type { WindowPage } from './panes/list-window.js';
-import { spawn } from 'node:child_process';
 
 /** A request that this dashboard has sent. `atMs` is the time of the run when it was sent. */
 export type UserRequest = { readonly atMs: number; readonly request: SessionRequest };
@@ -193,13 +192,13 @@ export async function copyToTmux(text: string, { TMUX = '' } = process.env): Pro
   return TMUX !== '' && ((await loadBuffer(text, ['-w'])) || (await loadBuffer(text, [])));
 }
 
-const loadBuffer = (text: string, options: readonly string[]): Promise<boolean> =>
-  new Promise((resolve) => {
-    const tmux = spawn('tmux', ['load-buffer', ...options, '-'], { stdio: ['pipe', 'ignore', 'ignore'] });
-    tmux.on('error', () => resolve(false));
-    tmux.on('close', (code) => resolve(code === 0));
-    // A write fails if tmux exits before it has read everything. The exit code of tmux tells whether the copy
-    // succeeded.
-    tmux.stdin.on('error', () => {});
-    tmux.stdin.end(text);
+async function loadBuffer(text: string, options: readonly string[]): Promise<boolean> {
+  // Loaded here, since the first screen does not need execa.
+  const { execa } = await import('execa');
+  const { failed } = await execa('tmux', ['load-buffer', ...options, '-'], {
+    input: text,
+    timeout: 5_000,
+    reject: false,
   });
+  return !failed;
+}
