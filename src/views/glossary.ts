@@ -44,10 +44,18 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted; 2.p1 is attempt 2 of proposer p1, so no two proposers ' +
-      'share one. Of two ballots the one with the higher number is newer.',
+      'A numbered attempt to get a value accepted; many books call its number the proposal number. 2.p1 is attempt 2 ' +
+      'of proposer p1, so no two proposers share a ballot. 2.p0 is higher than 1.p1, and 1.p1 is higher than 1.p0.',
     screenLocation: 'node table, column ballot',
-    searchWords: 'what does 1.p0 mean',
+    searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number',
+  },
+  {
+    word: 'value',
+    text:
+      'The thing that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
+      'a ballot together with a value: 1.p0 = x means that ballot 1.p0 proposes the value x.',
+    screenLocation: 'node table, columns accepted and decided',
+    searchWords: 'what is a proposal, difference between proposal number and value, ballot or value',
   },
   {
     word: 'round',
@@ -233,6 +241,14 @@ export const glossary: readonly GlossaryTerm[] = [
       'A command that does nothing. A new leader proposes it for slots that the old one left empty, since ' +
       'replicas cannot execute what comes after a gap.',
     screenLocation: 'list of slots (press 4), preset skip-slot',
+  },
+  {
+    word: 'safe',
+    text:
+      'No property of Paxos was violated so far: for example, no two nodes have decided different values. If the ' +
+      'checker lacks records, the header says "unknown" instead.',
+    screenLocation: 'header',
+    searchWords: 'what does unknown mean',
   },
   {
     word: 'violated',

@@ -191,6 +191,12 @@ test.each([
   ['what does 1.p0 mean', 'What does "ballot" mean?'],
   ['what is r0', 'What does "p0 a3 l7 r0 c5" mean?'],
   ['what does VIOLATED mean', 'What does "violated" mean?'],
+  ['what exactly does an acceptor promise', 'What does an acceptor promise?'],
+  ['can it go on forever', 'Two proposers stop each other. Can that last for ever?'],
+  ['what is the proposal number', 'What does "ballot" mean?'],
+  ['difference between proposal number and value', 'What does "value" mean?'],
+  ['what is a value', 'What does "value" mean?'],
+  ['does anyone use this in real life', 'Is Paxos used anywhere?'],
   ['how do I start', 'Ten minutes: what Paxos promises'],
 ])('%s', (typed, title) => {
   expect(chosenEntry(withHomeFilter(home, typed))?.title).toBe(title);

@@ -114,7 +114,7 @@ export function playQuestion(
     { ...wrong, played: wrong.played.slice(0, failure.commandCount) },
     decisiveEvent,
     isBrokenAsWritten ? 'after the events' : 'none',
-    `Here a rule is missing: ${rule}`,
+    `Here this run breaks the rule that ${rule}`,
   );
   const { steps, closingComment } = withoutRule.script;
   return {
@@ -122,7 +122,7 @@ export function playQuestion(
       right,
       decisiveEvent,
       isBrokenAsWritten ? 'none' : 'with the events',
-      `Here a rule matters: ${rule}`,
+      `Here this run follows the rule that ${rule}`,
     ),
     withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
   };

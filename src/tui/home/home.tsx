@@ -19,12 +19,12 @@ import { firstVisibleLine } from '../panes/list-window.js';
 const sectionColumnWidth = 14;
 /** Width of the column of names. After a longer name, the title begins further to the right. */
 const nameColumnWidth = 15;
-const homeIntroText = 'Real processes, a key for each fault, and a checker that watches every promise.';
+const homeIntroText = 'Learn how computers agree although some crash. New here? Open the first entry.';
 
 /** The hint for each quality of search result: a close match, a near match, or no match. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
   close: 'The best answer comes first. Enter shows it step by step.',
-  near: 'Nothing fits all of these words. The nearest answers come first.',
+  near: 'These answers contain only some of your words. The nearest one comes first.',
   none: 'Nothing fits these words. Does one of these questions help?',
 };
 
@@ -150,7 +150,7 @@ const sectionSummaries: { readonly [name in SectionName]: string } = {
   Run: 'clusters',
   'Play by hand': '',
   'Break it': 'broken versions of Paxos, each with a run that fails',
-  Scenarios: 'rules of Paxos, each shown step by step',
+  Scenarios: 'short runs, each of which shows one rule step by step',
   'Running now': '',
   'Saved here': '',
   Recordings: '',

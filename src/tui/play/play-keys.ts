@@ -211,7 +211,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'all alike',
+        hint: 'all of type',
         label: 'deliver all messages of this type to this receiver',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,

@@ -179,14 +179,13 @@ function playNodeDetailText(friend: PlayNode): string {
       : value === '' && requestedValue !== null
         ? [`wants ${requestedValue}`]
         : []),
-    value === ''
-      ? `promised by ${playNodeNamesText(promisedBy)}`
-      : `votes received from ${playNodeNamesText(acceptedBy)}`,
+    value === '' ? repliesText('promise', promisedBy) : repliesText('vote', acceptedBy),
     ...(value === '' && proposalsInPromises.length > 0 ? [`reported ${proposalsInPromises.join(', ')}`] : []),
   ].join('; ');
 }
 
-const playNodeNamesText = (names: readonly string[]): string => (names.length === 0 ? 'nobody' : names.join(', '));
+const repliesText = (reply: 'promise' | 'vote', senders: readonly string[]): string =>
+  senders.length === 0 ? `no ${reply} has arrived yet` : `has ${reply}s from ${senders.join(', ')}`;
 
 type ColumnWidths = {
   readonly nameWidth: number;
