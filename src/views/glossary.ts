@@ -44,15 +44,15 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted; many books call its number the proposal number. 2.p1 is attempt 2 ' +
-      'of proposer p1, so no two proposers share a ballot. 2.p0 is higher than 1.p1, and 1.p1 is higher than 1.p0.',
+      'A numbered attempt to get a value accepted; many books say "proposal number". 2.p1 is attempt 2 of proposer ' +
+      'p1, so no two proposers share a ballot; the higher attempt wins, and in a tie the higher proposer.',
     screenLocation: 'node table, column ballot',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number',
   },
   {
     word: 'value',
     text:
-      'The thing that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
+      'The data that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
       'a ballot together with a value: 1.p0 = x means that ballot 1.p0 proposes the value x.',
     screenLocation: 'node table, columns accepted and decided',
     searchWords: 'what is a proposal, difference between proposal number and value, ballot or value',

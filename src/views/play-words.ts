@@ -15,9 +15,9 @@ function ballotProgressText(
   const reported = proposalsInPromises.length === 0 ? '' : `, reports ${proposalsInPromises.length}`;
   switch (phase) {
     case 'preparing':
-      return `${ballot} got ${promisedBy.length}/${quorum} promises${reported}`;
+      return `${ballot}: ${promisedBy.length}/${quorum} promises${reported}`;
     case 'accepting':
-      return `${ballot} got ${acceptedBy.length}/${quorum} votes, ${value}`;
+      return `${ballot}: ${acceptedBy.length}/${quorum} votes, ${value}`;
     case 'backing off':
       return `${ballot} given up, waits`;
     case 'chosen':

@@ -111,8 +111,8 @@ const emptyWords: ReadonlySet<string> = new Set(
     'been am do does did done has have had can could may might must shall should will would what which whose why ' +
     'how when where if then than so as at by for from in into of on to with and or but not no there here happen ' +
     'happens happened mean means paxos also any some such get gets still ever about between beside besides ' +
-    'difference different differ always need needs use used instead just t s exactly really actually even anyone anybody ' +
-    'someone somebody something anything thing things actual whole'
+    'difference different differ always need needs use used instead just t s exactly really actually even ' +
+    'anyone anybody someone somebody something anything thing things actual whole'
   ).split(' '),
 );
 

@@ -103,7 +103,7 @@ describe.concurrent('wrong programs are told what they do', () => {
 
   test('output that is never flushed is told while the run goes on', async () => {
     const program = start([...wordsFor(folderOf('hoards')), '--time-limit', '500']);
-    await program.waitFor(/l\d received \d+ messages and printed nothing yet: it waits for a value that it missed, or/);
+    await program.waitFor(/l\d received \d+ messages and printed nothing yet: perhaps it waits for a value/);
     program.kill('SIGINT');
     await program.exit;
     await program.nothingLeft();

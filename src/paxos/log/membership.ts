@@ -79,7 +79,7 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
 }
 
 /**
- * Extracts N from "members ... from slot N on", the result of a successful membership change. The new members vote from
+ * Finds the N in "members ... from slot N on", the result of a successful membership change. The new members vote from
  * slot N on. Returns null for the result of an invalid change.
  */
 export function firstSlotOfChange(result: string): Slot | null {
