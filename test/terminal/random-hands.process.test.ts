@@ -1,23 +1,30 @@
 /**
  * Random input in a terminal: any key, word, paste, size and incomplete escape sequence, on every screen. The program
- * must still answer, show no text that only a programmer understands, and restore the terminal. The test takes an hour,
- * so it needs PAXOS_TUI_LONG=1.
+ * must still answer, keep its rows within the screen, show no text that only a programmer understands, and restore the
+ * terminal. With PAXOS_TUI_LONG=1 the test takes an hour, and reports the slowest answers.
  */
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import stringWidth from 'string-width';
 import { afterAll, expect, test, vi } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { expectRestored, openInShell, type Terminal } from './terminal.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-const playMs = 3_600_000;
+const longPlayMs = 3_600_000;
+const shortBurstCount = 5;
 const keysOfBurst = 60;
+/** Longer than the time after which the program gives up an unfinished escape sequence or paste. */
+const askAgainMs = 1_200;
+const columns = 100;
+/** The screen is checked with these numbers of rows in turn, so that each check begins with a resize. */
+const checkedRows = [30, 31] as const;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-hands-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const places = ['', 'run2 --sim', 'replicas --sim', 'play case-1', 'tour'] as const;
+const places = ['', 'run2 --sim', 'replicas --sim', 'play case-1', 'tour', 'run3', 'lecture duel', 'ask 2'] as const;
 const printable = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index));
 const special = [
   ...['\r', '\t', '\u001b', '\u007f', '\u0015', '\u0017', '\u001a', '\u001b[A', '\u001b[B', '\u001b[C', '\u001b[D'],
@@ -44,43 +51,100 @@ const pick = (random: Random, from: readonly string[]): string => from[random.be
 function play(terminal: Terminal, random: Random): void {
   for (let count = 0; count < keysOfBurst; count++) {
     terminal.press(pick(random, [printable, printable, special, words][random.between(0, 3)] ?? printable));
-    if (random.between(0, 9) === 0) terminal.resize(random.between(1, 300), random.between(1, 100));
+    if (random.between(0, 9) > 0) continue;
+    const rows = random.between(1, 100);
+    terminal.resize(random.between(1, 300), checkedRows.some((each) => each === rows) ? 1 : rows);
   }
 }
 
-/** Asks for the whole screen, which every place draws. Returns true if the hands had quit the program. */
-async function expectAnswer(terminal: Terminal): Promise<boolean> {
-  terminal.resize(100, 30);
-  const from = terminal.written().length;
-  // The first key ends a code that was cut in two.
-  terminal.press('~\u000c');
-  // They may have pressed ctrl-z, and the program stops itself once it reads that.
-  const waking = setInterval(() => terminal.signal('SIGCONT'), 100);
-  const isDrawn = terminal.until(/^/, () => terminal.written().slice(from).includes('\u001b[2J'));
-  isDrawn.catch(() => {}); // After its end, nobody asks.
-  const isOver = await Promise.race([terminal.exited.then(() => true), isDrawn.then(() => false)]);
-  clearInterval(waking);
-  if (!isOver) expect(terminal.screen().join('\n')).not.toMatch(/undefined|\bNaN\b|\[object |\u001b/);
-  return isOver;
+const [takesTerminal, releasesTerminal] = ['\u001b[?1049h', '\u001b[?1049l'];
+
+/** Waits until the program has handled all keys, and checks its screen. Returns true if the keys have quit it. */
+async function expectAnswer(terminal: Terminal, rows: number): Promise<boolean> {
+  // A program that has read ctrl-z releases the terminal, and stops until it gets SIGCONT.
+  const waking = setInterval(() => {
+    const output = terminal.written();
+    if (output.lastIndexOf(releasesTerminal) > output.lastIndexOf(takesTerminal)) terminal.signal('SIGCONT');
+  }, 50);
+  const drawing = drawAfterKeys(terminal, rows);
+  drawing.catch(() => {}); // If the program has quit, no frame comes.
+  const frame = await Promise.race([terminal.exited.then(() => null), drawing]).finally(() => clearInterval(waking));
+  if (frame === null) return true;
+  expect(rowsWiderThan(columns, frame)).toEqual([]);
+  expect(terminal.screen().join('\n')).not.toMatch(/undefined|\bNaN\b|\[object |\u001b/);
+  return false;
 }
 
-test.runIf(isLong).each(places)('paxos-tui %s', async (place) => {
+/**
+ * Returns a frame that answers ctrl-l, and so comes after all earlier keys. Frames that answer a resize or SIGCONT look
+ * the same, but prove nothing, since the program may draw them before it reads the keys.
+ */
+async function drawAfterKeys(terminal: Terminal, rows: number): Promise<string> {
+  let from = 0;
+  const output = (): string => terminal.written().slice(from);
+  const wholeFrameAfter = async (cause: () => void): Promise<string> => {
+    from = terminal.written().length;
+    cause();
+    await terminal.until(/^/, () => wholeFrameIn(output(), rows) !== undefined);
+    return wholeFrameIn(output(), rows) ?? '';
+  };
+  await wholeFrameAfter(() => terminal.resize(columns, rows));
+  // The tilde ends most escape sequences that were cut in two. The others swallow keys until they time out.
+  const ask = (): void => terminal.press('~\u000c');
+  const askingAgain = setInterval(ask, askAgainMs);
+  void terminal.exited.then(() => clearInterval(askingAgain));
+  try {
+    for (;;) {
+      const frame = await wholeFrameAfter(ask);
+      if (!output().includes(takesTerminal)) return frame;
+    }
+  } finally {
+    clearInterval(askingAgain);
+  }
+}
+
+/** Returns the latest frame that clears the screen, but only if it has this number of rows. */
+function wholeFrameIn(output: string, rows: number): string | undefined {
+  const frames = output.match(/\u001b\[\?2026h.*?\u001b\[\?2026l/g) ?? [];
+  const frame = frames.findLast((each) => each.includes('\u001b[2J'));
+  const drawnRows = [...(frame ?? '').matchAll(/\u001b\[(\d+);1H/g)].map(([, row]) => Number(row));
+  return Math.max(...drawnRows) === rows ? frame : undefined;
+}
+
+/** The terminal would hide the end of such rows, so they are looked for in the output, not on the screen. */
+const rowsWiderThan = (width: number, frame: string): readonly string[] =>
+  frame.split(/\u001b\[\d+;1H/).filter((row) => stringWidth(row) > width);
+
+test('a row that is too wide is noticed', () => {
+  expect(rowsWiderThan(4, '\u001b[1;1H\u001b[1mfits\u001b[0m\u001b[2;1H漢字!')).toEqual(['漢字!']);
+});
+
+test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => {
   const random = seededRandom(places.indexOf(place) + 1);
-  const startedAt = Date.now();
-  const open = (): Terminal => openInShell(`cd ${folder}; exec PAXOS_TUI ${place}`, { columns: 100, rows: 30 });
-  let terminal = open();
-  await terminal.until(/help/);
-  while (Date.now() - startedAt < playMs / places.length) {
+  const endMs = Date.now() + longPlayMs / places.length;
+  const open = async (): Promise<Terminal> => {
+    const opened = openInShell(`cd ${folder}; exec PAXOS_TUI ${place}`, { columns, rows: 24 });
+    onTestFinished(() => opened.close());
+    await opened.until(/help/);
+    return opened;
+  };
+  let terminal = await open();
+  const answersMs: number[] = [];
+  while (isLong ? Date.now() < endMs : answersMs.length < shortBurstCount) {
     play(terminal, random);
-    if (!(await expectAnswer(terminal))) continue;
-    expectRestored(terminal); // These hands may quit it.
-    terminal = open();
-    await terminal.until(/help/);
+    const askedAt = performance.now();
+    const hasQuit = await expectAnswer(terminal, checkedRows[answersMs.length % 2] ?? 0);
+    answersMs.push(Math.round(performance.now() - askedAt));
+    if (!hasQuit) continue;
+    expectRestored(terminal);
+    terminal = await open();
   }
   terminal.signal('SIGTERM');
   await terminal.exited;
   expectRestored(terminal);
   await vi.waitFor(() => expect(processesIn(folder)).toEqual([]), { timeout: 30_000, interval: 50 });
+  const slowest = answersMs.toSorted((a, b) => b - a).slice(0, 5);
+  if (isLong) await annotate(`${answersMs.length} bursts; the slowest answers took ${slowest.join(', ')} ms`);
 });
 
 /** Processes that work in the folder: all that the program started are among them. */
