@@ -32,7 +32,9 @@ const worthwhileGrowth = 1.1;
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
-  const cacheFile = cacheFileOf(name);
+  // A cache contains only the code that has run. Headless runs and the dashboard run different code, so a shared cache
+  // would slow down the start of whichever came second by half.
+  const cacheFile = cacheFileOf(process.argv.includes('--headless') ? `${name}-headless` : name);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
   const script = new Script(readFileSync(file, 'utf8'), { filename: file, ...(cachedData && { cachedData }) });
   const storedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;

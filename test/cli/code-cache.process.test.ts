@@ -62,6 +62,13 @@ test('a long run that needs much more than the cache holds writes it anew, and a
   expect(keptAtMs()).not.toEqual(before);
 });
 
+test('a headless run gets a cache of its own, whichever command came first', () => {
+  run();
+  const env = { ...process.env, XDG_CACHE_HOME: path.dirname(caches) };
+  execFileSync(process.execPath, [mainPath, 'run', '--sim', '--headless'], { env });
+  expect(readdirSync(caches).filter((name) => name.startsWith('program-'))).toHaveLength(2);
+});
+
 test('a folder that others can write to is left alone', () => {
   mkdirSync(caches, { recursive: true });
   chmodSync(caches, 0o777);
