@@ -41,14 +41,14 @@ Examples:
   paxos-tui ./run.sh                   read the cluster from a run script; the
                                        script itself is not executed
   paxos-tui run3 --headless            print the log and a verdict
-  paxos-tui run3 --json > run3.ndjson  save the trace, one record a line
+  paxos-tui run3 --json > run3.ndjson  save the trace, one record per line
 
 Exit codes:
-  0 the expectation of the preset held   1 a property was violated
+  0 the preset's expectation held        1 a property was violated
   2 bad usage or input                   3 the expectation failed
-  4 the verdict is unknown               5 check: another core wrote the file
+  4 the verdict is unknown               5 check: replay differs from recording
   70 an internal error
-  129, 130, 143 ended by a signal        141 the reader of the output exited
+  129, 130, 143 ended by a signal        141 the output pipe was closed
 `;
 
 /** Runs the command line. Resolves to the exit code. */
@@ -159,9 +159,13 @@ function createProgram(version: string): Command {
     .option('--json', 'no dashboard: print the trace as NDJSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
     .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
-    .addOption(new Option('--pace <pace>', 'speed of the run (headless: full)').choices(paceNames))
+    .addOption(new Option('--pace <pace>', 'speed of the run (default with --headless: full)').choices(paceNames))
     .option('--sim', 'simulate the cluster in virtual time, without processes')
-    .option('--app <app>', `app of a log: ${appNames.join(', ')}, or a file with a state machine of yours`, parseApp)
+    .option(
+      '--app <app>',
+      `app that the replicas run: ${appNames.join(', ')}, or your own state machine file`,
+      parseApp,
+    )
     .option('--seed <number>', 'seed of the random faults and timers', parseSeed)
     .option('--record <file>', 'write the recording to this file')
     .addOption(
@@ -175,7 +179,7 @@ function createProgram(version: string): Command {
         .default('info'),
     )
     .option('--no-color', 'no colours, like NO_COLOR in the environment')
-    .option('--ascii', 'draw with ASCII characters only (default: by terminal and locale)')
+    .option('--ascii', 'draw with ASCII characters only (default: depends on the terminal and locale)')
     .option('--no-ascii', 'draw lines and arrows even if the locale is not UTF-8')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')

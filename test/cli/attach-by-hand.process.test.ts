@@ -154,7 +154,7 @@ test('who comes second watches through the first, and ends with it', async () =>
   const second = attach('--json');
   await allFound(second);
   expect(second.stderr()).toMatch(
-    /^paxos-tui: another dashboard, process \d+, already watches this cluster: this one shows/,
+    /^paxos-tui: another dashboard \(process \d+\) already watches this cluster; both will show/,
   );
   const [run] = recordsOf(second);
   expect(run).toEqual(recordsOf(first)[0]);
@@ -216,7 +216,7 @@ describe('what others could have read or made is not trusted', () => {
 });
 
 test('without a cluster that runs it says how to start one', async () => {
-  const sentence = 'you have no running cluster; paxos-tui PRESET starts one';
+  const sentence = 'you have no running cluster; start one with paxos-tui PRESET';
   expect(await run('attach')).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
 });
 

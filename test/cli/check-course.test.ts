@@ -55,7 +55,7 @@ test('values that differ only by how they were written are told why', async () =
   const windows = write('windows', '7\r\n5\r\n7\r\n');
   const { code, stdout } = await check('--course', learn1, windows, '--proposed', prop1, prop2);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^likely because of how the files were written:\n {11}windows has Windows line endings, /m);
+  expect(stdout).toMatch(/^the likely cause is the format of the files:\n {11}windows has Windows line endings, /m);
 });
 
 test('with one acceptor empty files pass, and full ones do not', async () => {
@@ -93,7 +93,7 @@ test('ten megabytes of bytes that are no text are judged to the last one', async
 
 describe('in one sentence it refuses', () => {
   test.each([
-    [[], 'name a recording, or files with --course and --proposed'],
+    [[], 'nothing to check: give a recording, or use --course and --proposed'],
     [['--proposed', prop1], "--proposed and --acceptors need --course with the learners' files"],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'is a folder, expected a file with one value in each line'],

@@ -76,7 +76,7 @@ describe('a recording', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided, by decree: 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/\n\nreplay: this program repeated \d+ steps with the same effects\n\nsafety/);
+    expect(stdout).toMatch(/\n\nreplay: this version repeated \d+ steps with the same effects\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 
@@ -85,7 +85,7 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(/^replay: this program takes other steps from record \d+ of l\d \(incarnation 1\) on, at /m);
+    expect(stdout).toMatch(/^replay: first differs from the recording at record \d+ of l\d \(incarnation 1\), at /m);
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
@@ -153,8 +153,8 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: this program takes other steps .*: this version wrote the recording/m);
-    expect(stdout).toMatch(/\nthe recording proves nothing: [^\n]*\n$/);
+    expect(stdout).toMatch(/^replay: first differs .*: this same version wrote the recording/m);
+    expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
     expect(junit.stdout).toContain(`tests="${propertyCount + 1}" failures="0" errors="1"`);
@@ -164,6 +164,6 @@ describe('a recording with one harmless fact changed', () => {
     await change(false);
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^replay: this program takes other steps .*: another version wrote the recording$/m);
+    expect(stdout).toMatch(/^replay: first differs .*: another version wrote the recording$/m);
   });
 });

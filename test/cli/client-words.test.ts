@@ -6,13 +6,13 @@ test.each([
   [
     '/hlep',
     'chat',
-    '/hlep is not a command; the commands are /history, /members, /say, /help and /quit; "/say /hlep" ' +
-      'sends it as a message',
+    '/hlep is not a command; the commands are /history, /members, /say, /help and /quit; ' +
+      'to send it as a message, type "/say /hlep"',
   ],
   [
     '/history of mine',
     'chat',
-    'expected /history or /history NUMBER, such as /history 20; "/say /history of mine" sends it as a message',
+    'expected /history or /history NUMBER, such as /history 20; to send it as a message, type "/say /history of mine"',
   ],
   ['/history 20', 'chat', null],
   ['/say /hlep', 'chat', null],

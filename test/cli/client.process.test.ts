@@ -127,7 +127,7 @@ test('without an answer in time the code is 1, with a sentence', async () => {
   asked.ask('get a');
   expect(await asked.code).toBe(1);
   expect(asked.stderr()).toMatch(
-    /^paxos-tui: line 1: no answer within 0\.5 s from the replicas at ports \d+, \d+ and \d+; check that most of these replicas are running, with --app kv$/m,
+    /^paxos-tui: line 1: no answer within 0\.5 s from the replicas at ports \d+, \d+ and \d+; check that a majority of them are running and were started with --app kv$/m,
   );
   expect(asked.stdout()).toBe('');
 });

@@ -38,11 +38,14 @@ test.each<readonly [words: string, sentence: string]>([
     'replicas: its clients send nothing until you type a command in the dashboard; ' +
       "add one with --set 'clients.0.lanes=[[put A 9]]'",
   ],
-  ['stress --headless --set clients=0', "stress: it has no clients; add one with --set 'clients.0.lanes=[[hello]]'"],
+  [
+    'stress --headless --set clients=0',
+    "stress: the preset has no clients; add one with --set 'clients.0.lanes=[[hello]]'",
+  ],
   [
     'replicas --headless --set clients=[{load:{}}]',
-    'replicas: the load of a client never ends; ' +
-      "limit it, for example with --set 'clients=[{load: {operations: 1000}}]'",
+    'replicas: one of its clients sends requests forever; ' +
+      "set a limit, for example with --set 'clients=[{load: {operations: 1000}}]'",
   ],
   ['run2 --sim --set seed=3', '--set seed: use --seed for a simulation'],
   ['--sim --json', 'name a preset, such as run2; paxos-tui presets lists them'],
@@ -64,21 +67,18 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim run2 --out x', '--out needs --shrink'],
   ['sim run2 --shrink --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['sim run2 --shard 1/2', '--shard needs --seeds'],
-  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: there are fewer seeds than parts'],
-  ['sim run2 --merge x', '--merge takes only the files of --report, not the preset run2'],
+  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: cannot split the seeds into more parts than there are seeds'],
+  ['sim run2 --merge x', '--merge takes only report files; leave out the preset run2'],
   ['sim --merge ./none', './none: cannot be read (no such file or directory)'],
-  ['sim --merge package.json', 'package.json: this is not a report of sim --seeds A..B --report FILE'],
+  ['sim --merge package.json', 'package.json: this is not a report written by "sim --seeds A..B --report FILE"'],
   ['sim rnu2', 'there is no preset named rnu2; did you mean run2?'],
   ['sim', 'name a preset, such as run2; paxos-tui presets lists them'],
   ['explore --acceptors 0', '--acceptors 0: expected a whole number from 1 to 7; see --help'],
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
-  [
-    'explore --loss --duplicate any',
-    '--loss has no effect with --duplicate any: there, a message may already arrive often or never',
-  ],
+  ['explore --loss --duplicate any', '--loss has no effect with --duplicate any, which already covers lost messages'],
   [
     'explore --quirk answers-before-sync',
-    '--quirk answers-before-sync cannot be explored: it is not a bug of proposers, acceptors or learners; ' +
+    '--quirk answers-before-sync cannot be explored: the bug is outside proposers, acceptors and learners; ' +
       'see paxos-tui gallery answers-before-sync',
   ],
   ['explore --quirk forgets-promis', 'there is no broken version forgets-promis; did you mean forgets-promise?'],
@@ -89,16 +89,16 @@ test.each<readonly [words: string, sentence: string]>([
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', '--learners has no effect with --log: every replica learns'],
-  ['explore --log --loss', '--loss has no effect with --log: there, a message may already arrive often or never'],
-  ['explore --log --timers 1', '--timers has no effect with --log: there, a message may already arrive often'],
+  ['explore --log --loss', '--loss has no effect with --log, which already covers lost and duplicated messages'],
+  ['explore --log --timers 1', '--timers has no effect with --log, which already covers resent messages'],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
   [
     'explore --log --quirk forgets-promise',
-    '--quirk forgets-promise breaks single decrees: leave out --log; see paxos-tui gallery forgets-promise',
+    '--quirk forgets-promise does not affect replicated logs: leave out --log; see paxos-tui gallery forgets-promise',
   ],
   [
     'explore --log --quirk joiner-votes',
-    '--quirk joiner-votes cannot be explored: it is not a bug of ballots, votes or decisions; ' +
+    '--quirk joiner-votes cannot be explored: explore --log covers only ballots, votes and decisions; ' +
       'see paxos-tui gallery joiner-votes',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
@@ -111,18 +111,18 @@ test.each<readonly [words: string, sentence: string]>([
   ['play src', 'src: is a folder, not a scenario'],
   [`play ${badScenario}`, `${badScenario}:4: no message matches "Amy->Ben prepare"; in flight: nothing`],
   [`play ${emptyScenario}`, `${emptyScenario}: has no commands; begin with "cluster friends=Amy,Ben,Cal"`],
-  ['play case-1 --acceptors 3', 'leave out --acceptors: case-1 has its own friends'],
-  ['play case-1 --names A,B --proposers 1', 'leave out --proposers and --names: case-1 has its own friends'],
+  ['play case-1 --acceptors 3', 'leave out --acceptors: the scenario case-1 defines its own nodes'],
+  [
+    'play case-1 --names A,B --proposers 1',
+    'leave out --proposers and --names: the scenario case-1 defines its own nodes',
+  ],
   ['play --acceptors 0', '--acceptors 0: expected a whole number from 1 to 12; see --help'],
   ['check none.ndjson', 'none.ndjson: there is no such file'],
   ['check package.json', 'package.json: is not a recording: its first line does not describe a run'],
   ['check package.json --json --junit', 'give --json or --junit, not both'],
-  ['replica', 'say which replica to run: its line in the file, from 0, as in --id 0'],
-  ['replica --id 0', 'name the file with the replicas: --config config.txt'],
-  [
-    `replica --id 3 --config ${replicas}`,
-    `--id: expected a replica from 0 to 2, one of the lines of ${replicas}, found 3`,
-  ],
+  ['replica', 'missing --id: say which replica to run; --id 0 is the first in the config file'],
+  ['replica --id 0', 'missing --config: give the file that lists the replicas, such as config.txt'],
+  [`replica --id 3 --config ${replicas}`, `--id 3: ${replicas} lists only replicas 0 to 2`],
   [
     `replica --id 0 --config ${replicas} --f 2`,
     `${replicas}:3: expected 5 lines, one a replica: 2f+1 with f = 2, found 3 lines; that is f = 1`,
@@ -131,26 +131,26 @@ test.each<readonly [words: string, sentence: string]>([
     `replica --replica_id 0 --config_path ${replicas} --msg_loss 101`,
     '--msg_loss 101: expected a percentage from 0 to 100; see --help',
   ],
-  [`replica --id zero --config ${replicas}`, '--id zero: expected a whole number from 0; see --help'],
+  [`replica --id zero --config ${replicas}`, '--id zero: expected a whole number, 0 or greater; see --help'],
   ['replica --id 0 --config nowhere.txt', 'nowhere.txt: there is no such file'],
 ])('paxos-tui %s', async (words, sentence) => {
   expect(await runHere(...words.split(' '))).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
 });
 
 test.each<readonly [words: string, part: string]>([
-  ['client', 'name the file with the replicas: --config config.txt'],
+  ['client', 'missing --config: give the file that lists the replicas, such as config.txt'],
   ['client --config none.txt', 'none.txt: there is no such file'],
   ['attach --config nowhere.txt', 'nowhere.txt: there is no such file'],
   ['client --config none.txt --timeout 0', 'expected seconds, such as 10 or 0.5'],
   ['client --config none.txt --name a:b', 'expected a name of at most 30 characters, without a colon'],
   ['client --config none.txt --app mail', 'expected one of kv, chat, bank, register'],
-  ['grade course --only rain', '--only rain: expected some of run, run-1000, loss'],
+  ['grade course --only rain', '--only rain: expected one or more of run, run-1000, loss'],
   ['grade course --csv /nowhere/grades.csv', '/nowhere/grades.csv: '],
   ['grade', "missing required argument 'submissions'"],
   ['host --headless --bin ./nothing-here', '--bin ./nothing-here: there is no such file'],
   ['host --headless --bin package.json', '--bin package.json: the file is not executable: chmod +x package.json'],
-  ['host --headless', 'expected --bin with the program to run as a node; see paxos-tui host --help'],
-  ['host --headless --bin true --nemesis rain', 'expected partition, kill, pause, or several of them with commas'],
+  ['host --headless', 'missing --bin: give the program to run as a node; see paxos-tui host --help'],
+  ['host --headless --bin true --nemesis rain', 'expected partition, kill, pause, or a comma-separated list'],
   ['host --headless --course ./nothing-here', './nothing-here: there is no such folder'],
   ['host --headless --course src', 'src: expected client.sh, proposer.sh, acceptor.sh and learner.sh, found none'],
   [

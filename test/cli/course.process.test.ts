@@ -166,7 +166,7 @@ describe('course-kit', () => {
     for (const _ of ['new', 'again']) {
       expect(await run('course-kit', kit)).toEqual({
         code: 0,
-        stdout: `wrote all programs to ${kit}: start ./acceptor.sh ID CONFIG and the others there\n`,
+        stdout: `wrote all programs to ${kit}; in that folder, run ./acceptor.sh ID CONFIG and the other scripts\n`,
         stderr: '',
       });
     }
@@ -180,7 +180,7 @@ describe('course-kit', () => {
     const folder = path.join(course.folder, 'mine');
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'thesis.txt'), '');
-    const sentence = `${folder}: expected an empty folder or an earlier kit, found thesis.txt in it`;
+    const sentence = `${folder}: the folder contains thesis.txt; choose an empty folder or one with an earlier kit`;
     expect(await run('course-kit', folder)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
     expect(readdirSync(folder)).toEqual(['thesis.txt']);
   });

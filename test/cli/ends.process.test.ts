@@ -150,7 +150,7 @@ describe('recordings', () => {
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
     expect([0, 4]).toContain(code); // Whether all knew the decision by then is chance.
-    expect(stdout).toMatch(/^the expectation (?:held|is unknown): /m);
+    expect(stdout).toMatch(/^the expectation (?:held|could not be checked): /m);
   });
 
   test('4, where one is cut short before the expectation held; 0, where it is cut short after that', async () => {
@@ -159,7 +159,7 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the expectation is unknown: the end of the recording is missing; up to that point, 0 of \d+ live learners and clients know/m,
+      /^the expectation could not be checked: the end of the recording is missing; up to that point, 0 of \d+ live learners and clients know/m,
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);

@@ -26,7 +26,7 @@ test('a small world is complete, the same on one core and on two', async () => {
   );
   expect(stderr).toMatch(
     // After lines of progress, on a slow machine.
-    /(^|\n)paxos-tui: [\d,]+ steps in [\d.]+ s, [\d,]+ states a second on 2 cores, \d+ MB of states\n$/,
+    /(^|\n)paxos-tui: [\d,]+ steps in [\d.]+ s, [\d,]+ states per second on 2 cores, \d+ MB to store the states\n$/,
   );
   expect((await run(...words, '--cores', '1')).stdout).toBe(stdout);
 });

@@ -249,14 +249,18 @@ test.skipIf(process.platform !== 'linux')('the script for ssh starts each replic
 });
 
 test.each([
-  ['ssh', '10.0.0.1 10000', '--key FILE is needed between hosts; "paxos-tui key FILE" makes one'],
+  ['ssh', '10.0.0.1 10000', 'a cluster on several hosts needs --key FILE; create the file with "paxos-tui key FILE"'],
   [
     'compose',
     '10.0.0.1 10000',
     'CONFIG: Compose uses service names as hosts: expected a different name for ' +
       'each replica, such as r0, found "10.0.0.1"',
   ],
-  ['kubernetes', 'r0 10000', 'CONFIG: a StatefulSet names its pods: expected the host "paxos-0.paxos", found "r0"'],
+  [
+    'kubernetes',
+    'r0 10000',
+    'CONFIG: StatefulSet pods have fixed names: expected the host "paxos-0.paxos", found "r0"',
+  ],
 ])('hosts that %s cannot have are refused in one sentence', async (tool, line, sentence) => {
   const config = file(`${tool}.txt`);
   writeFileSync(config, `${line}\n`);

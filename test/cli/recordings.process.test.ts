@@ -109,11 +109,11 @@ describe('why', () => {
 
 test.each([
   ['decisions', 'safety holds: no property was violated'],
-  ['counters', 'safety was not checked: this trace holds only counters'],
+  ['counters', 'safety was not checked: only counters were recorded, not events'],
 ] as const)('check of a run that told %s says how much it can say', async (trace, closing) => {
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
-  expect(stdout).toContain(`\ndecisions are not recorded at trace level ${trace}\n`);
+  expect(stdout).toContain(`\ndecided values are not listed: the run was recorded with trace=${trace}\n`);
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
 
@@ -165,7 +165,8 @@ describe('export', () => {
     const large = recording('large', records);
     const { code, stderr } = await runHere('export', large, '--as', 'mermaid');
     expect(code).toBe(2);
-    const [, from, to] = /messages; a diagram in mermaid takes at most .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
+    const [, from, to] =
+      /messages; a diagram in mermaid can hold at most .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
     const narrowed = await runHere('export', large, '--as', 'mermaid', '--from', from ?? '', '--to', to ?? '');
     expect(narrowed).toMatchObject({ code: 0, stdout: expect.stringContaining('proposes') });
   });
@@ -179,7 +180,7 @@ test('a text that is too long for Mermaid says so, with a window that fits', asy
     records.map((line) => JSON.parse(long(line))),
   );
   const { code, stderr } = await runHere('export', file, '--as', 'mermaid');
-  expect(stderr).toMatch(/\d+ characters; Mermaid takes at most 50000; draw less/);
+  expect(stderr).toMatch(/\d+ characters; Mermaid accepts at most 50000; export a smaller part/);
   expect(code).toBe(2);
   const [, from = '', to = ''] = /--from (\S+) --to (\S+),/.exec(stderr) ?? [];
   const { stdout } = await runHere('export', file, '--as', 'mermaid', '--from', from, '--to', to);
@@ -208,10 +209,10 @@ describe('what cannot be answered is refused in one sentence with exit code 2', 
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run has decrees 0 to 1`],
     [
       ['why', toldBy('decisions')],
-      `${toldBy('decisions')}: has trace level decisions, but an explanation needs every step; ` +
-        'record it with --set trace=steps',
+      `${toldBy('decisions')}: was recorded with trace=decisions, but an explanation needs every step; ` +
+        'record again with --set trace=steps',
     ],
-    [['why', decided, 'x'], 'decree x: expected a whole number from 0'],
+    [['why', decided, 'x'], 'decree x: expected a whole number, 0 or greater'],
     [['export', decided], '--as <format> is missing; see --help'],
     [['export', decided, '--as', 'png'], '--as png: expected one of text, mermaid, svg, shiviz, html; see --help'],
     [
@@ -231,9 +232,9 @@ describe('what cannot be answered is refused in one sentence with exit code 2', 
     ],
     [
       ['export', decided, '--as', 'svg', '--to', '0ms'],
-      `${decided}: these nodes do nothing between 0.000 s and 0.000 s`,
+      `${decided}: nothing to draw: the selected nodes have no events between 0.000 s and 0.000 s`,
     ],
-    [['export', decided, '--as', 'svg', '--out', decided], `--out ${decided}: this is the recording itself`],
+    [['export', decided, '--as', 'svg', '--out', decided], `--out ${decided}: this would overwrite the recording`],
     [
       ['export', decided, '--as', 'svg', '--out', './none/x'],
       `--out ./none/x: there is no folder ${path.resolve('none')}`,

@@ -52,7 +52,7 @@ describe('who is there and who leads', () => {
 
   test('one that keeps another log is told, with what to do', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 has the log of another run of this cluster: to add this replica here, stop it and empty its folder',
+      'replica 3 has the log of another run of this cluster: to let it join this run, stop it and empty its folder',
     ]);
   });
 
@@ -89,7 +89,7 @@ describe('who is there and who leads', () => {
     });
     expect(told([configured(0, 0, 0, 1, 2)], [configured(1, 40, 0, 1, 3)])).toEqual([
       'all members are running: replicas 0, 1 and 2 keep the log',
-      'from slot 40 on replicas 0, 1 and 3 keep the log',
+      'from slot 40 on, replicas 0, 1 and 3 keep the log',
     ]);
   });
 
@@ -107,7 +107,7 @@ describe('who is there and who leads', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this disk is new to the log: the replica learns, but does not vote until ' +
+      'this replica has a new disk: it learns decisions, but cannot vote until ' +
         'a client sends "members add 0 remove 0"',
     );
   });
@@ -135,7 +135,7 @@ describe('who is there and who leads', () => {
       'campaigns with ballot 1.r0',
       'leads with ballot 1.r0, from slot 0 on',
       'follows replica 1, which leads with ballot 2.r1#2',
-      'no longer hears a leader',
+      'has lost contact with the leader',
     ]);
   });
 });
@@ -177,7 +177,7 @@ describe('what it executed', () => {
     const lines = createReplicaOutput(nodeId(0));
     const effects = [decide(0, batch('a')), applied(0, 5), decide(1, batch('b')), applied(1, 6)];
     expect(lines.formatStep(boot, effects)).toEqual([
-      'back from disk with all slots up to 1',
+      'back from disk: recovered all slots up to 1',
       'EXECUTION HISTORY SEQ NUM 2 HASH 00000006',
     ]);
     const [snapshot]: Effect[] = [{ type: 'snapshot', decree: slot(10), digest: 1, history: 7, installed: true }];

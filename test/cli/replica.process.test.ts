@@ -50,7 +50,7 @@ describe('what cannot be started is refused in one sentence', () => {
     const strange = replica(1, '--storage', 'other', '--app', 'kv');
     expect(await strange.exit).toMatchObject({ code: 2 });
     expect(strange.stderr()).toMatch(
-      /^paxos-tui: .*it is a disk of the cluster [0-9a-f]{16}, which was started with another file .*\n$/,
+      /^paxos-tui: .*it is a disk of the cluster [0-9a-f]{16}, which was started with a different config file .*\n$/,
     );
     // With a disk of its own it runs, and the others say why they wait for it all the same.
     replica(2, '--storage', 'memory', '--app', 'kv');
@@ -69,7 +69,7 @@ describe('three replicas', () => {
     all[0]?.kill('SIGKILL');
     await said('three', 'four');
     const back = replica(0, ...place);
-    await back.waitFor(/^back from disk with all slots up to /m);
+    await back.waitFor(/^back from disk: recovered all slots up to /m);
     await said('five', 'six');
     const lines = ['one', 'two', 'three', 'four', 'five', 'six'].map((text) => `Ann: ${text}`);
     const history = /^EXECUTION HISTORY SEQ NUM 6 HASH ([0-9a-f]{8})$/m;

@@ -19,7 +19,7 @@ test('is read from UTF-16, and is not guessed from an older code page', async ()
   expect(await readScenarioText(file)).toEqual({
     ok: false,
     isAbsent: false,
-    reason: `is not UTF-8, see ${found}; save the file as UTF-8`,
+    reason: `invalid UTF-8 in the line ${found}; save the file as UTF-8`,
   });
   writeFileSync(file, Buffer.from(text.replace('ë', 'e'), 'latin1'));
   expect(await readScenarioText(file)).toMatchObject({ ok: true });

@@ -59,7 +59,7 @@ describe('a scenario', () => {
     const played = await runHere('scenario', '--quiet', bare);
     expect(played).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the file lacks the answers of 2 of 2 commands'),
+      stderr: expect.stringContaining('the file has no answer for 2 of 2 commands'),
     });
     expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ answers added\n$/);
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');
@@ -144,7 +144,7 @@ describe('the shipped scenarios', () => {
     const { code, stderr } = await runHere('scenario', '--write', 'one-value-is-chosen');
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: 'paxos-tui: --write needs a file of your own; one-value-is-chosen comes with the program\n',
+      stderr: 'paxos-tui: --write needs a file of your own; one-value-is-chosen is a built-in scenario\n',
     });
   });
 });

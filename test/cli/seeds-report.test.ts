@@ -137,8 +137,8 @@ describe('the summary', () => {
     expect(linesOf(1_000, duelless).slice(2)).toEqual(['25 of 26 coverage goals reached; missing: a duel']);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       '25 of 26 coverage goals reached; missing: a duel',
-      '1,001 seeds did not test the missing goals; ' +
-        'perhaps this cluster cannot reach these goals: for example, a single proposer has no rival',
+      'none of 1,001 seeds reached these goals; ' +
+        'this cluster may be unable to reach them (for example, a duel needs two proposers)',
     ]);
   });
 

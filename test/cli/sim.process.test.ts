@@ -78,7 +78,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("we added --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("adding --set 'clients.0.lanes=[[hello]]'");
     expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 live replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');
@@ -96,7 +96,7 @@ describe('one seed', () => {
 
   test('with more operations than a simulation can do is refused before it begins', async () => {
     const file = operationsOf(10_000);
-    const sentence = 'a simulation takes at most 200,000 operations, found 300,000; reduce the load of the clients';
+    const sentence = "too many operations to simulate (300,000, the limit is 200,000); reduce the clients' load";
     expect(await runHere('sim', file)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${file}: ${sentence}\n` });
   });
 

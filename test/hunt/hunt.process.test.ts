@@ -82,7 +82,7 @@ describe('bad input gets one sentence', () => {
   test.each([
     [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
     [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
-    [['--faults', 'rain'], 2, /--faults rain: expected loss, kill, both with a comma, or none/],
+    [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
     [['-w', 'echo'], 3, /no request succeeded, even without faults: try paxos-tui host --bin/],
   ] as const)('%j', async (words, code, sentence) => {
     const result = await hunt('paxos.mjs', ...words);
@@ -105,7 +105,7 @@ describe.runIf(isLong)('searching for long', () => {
 
   test('programs with heartbeats get time to elect a leader', async () => {
     const { code, stdout, stderr } = await hunt('leader.mjs', '--out', path.join(folder, 'leader.txt'));
-    expect(stderr).toContain('the program behaves differently each time');
+    expect(stderr).toContain('the program is not deterministic');
     expect(stdout).toContain('agreement is violated: ');
     expect(code).toBe(1);
   });

@@ -88,8 +88,8 @@ test('without replicas it says that it waits, and leaves at ctrl-c', async () =>
   await terminal.until(/^kv>/m);
   terminal.press('put a 1\r');
   await terminal.until(/^replica 0 does not answer; asking replica 1$/m);
-  await terminal.until(/^no answer to 1 request for \d s; asking again until most replicas are up$/m);
+  await terminal.until(/^no answer to 1 request for \d s; retrying until a majority of the replicas is up$/m);
   terminal.press('\u0003');
-  await terminal.until(/^exited without the answer to 1 request; the cluster may still execute it$/m);
+  await terminal.until(/^exited with 1 request unanswered; the cluster may still execute it$/m);
   expect(await terminal.exited).toBe(130);
 });

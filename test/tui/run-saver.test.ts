@@ -71,7 +71,7 @@ describe('kept is', () => {
   test('what was done as a preset that loads, and what it cannot say is counted', async () => {
     expect(await keep('preset', 'p.yaml')).toMatchObject({
       isSaved: true,
-      text: expect.stringMatching(/1 fault \(without 1 request/),
+      text: expect.stringMatching(/1 fault \(omitting 1 action/),
     });
     const loaded = await loadPreset(join(folder, 'p.yaml'), { presetsFolder: 'presets', overrides: [] });
     expect(loaded.ok && loaded.preset.events).toMatchObject([{ atMs: 750, action: kill }]);
@@ -112,7 +112,7 @@ describe('kept is', () => {
 
 describe('not kept is', () => {
   test.each([
-    ['preset', { userRequests: [] }, /You injected no faults/],
+    ['preset', { userRequests: [] }, /you injected no faults/],
     ['recording', { records: [] }, /nothing to save yet/],
   ] as const)('a %s of nothing', async (what, changed, reason) => {
     const { isSaved, text } = await keep(what, 'nothing', changed as Partial<typeof run>);

@@ -91,7 +91,7 @@ async function openSession(
   const { url, pid } = started.otherDashboard;
   const attachment = await attachSession(url);
   if (attachment.ok) {
-    printNotice(`another dashboard, process ${pid}, already watches this cluster: this one shows the same data`);
+    printNotice(`another dashboard (process ${pid}) already watches this cluster; both will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
   // If the first dashboard no longer listens at its address, it has exited or is exiting. Then this dashboard takes its
@@ -121,7 +121,7 @@ async function attachToRemoteDashboard({ key, watcher }: RemoteAccess, cluster: 
   const url = new URL(discoveryRecordOf(notice, notice.address).url);
   const attachment = await attachWithKey(url, tlsClientOptions(cluster, key));
   if (!attachment.ok) return null;
-  printNotice(`another dashboard, on ${notice.address}, already watches this cluster: this one shows the same data`);
+  printNotice(`another dashboard (on ${notice.address}) already watches this cluster; both will show the same data`);
   return attachment.session;
 }
 

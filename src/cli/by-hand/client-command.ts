@@ -7,17 +7,17 @@ import { parsePercent, minusOneAsUndefined } from './replica-command.js';
 import type { RunOptions } from '../run-options.js';
 
 const helpText = `
-The file has a line "host port" for each replica; start them with paxos-tui
-replica and the same file. The client sends what you type to the leader, and
-sends it again if no answer comes. Each command is executed only once. Tab
-completes, arrow keys recall earlier lines, ctrl-d ends.
+The config file has one "host port" line per replica. Start the replicas with
+"paxos-tui replica" and the same file. The client sends what you type to the
+leader, and resends it if no answer comes. Each command is executed only once.
+Tab completes, arrow keys recall earlier lines, ctrl-d quits.
 
-Without a terminal, each line of the input is one operation. The client sends it
-when the one before is answered, and prints one result a line.
+Without a terminal, each input line is one operation. The client waits for each
+answer before it sends the next operation, and prints one result per line.
 
 Also for this command:
-  --app <app>  app of the replicas (default: the app of the replicas on this
-               host; if there are none, chat)
+  --app <app>  the app that the replicas run (default: detected from the
+               replicas on this host, or chat if none is running)
 
 Examples:
   paxos-tui client --config config.txt
@@ -25,10 +25,10 @@ Examples:
   paxos-tui client --config hosts.txt --key cluster.key --app kv
 
 Exit codes:
-  0 left, or all operations were answered
+  0 you quit, or all operations were answered
   1 no answer within --timeout
   2 bad usage or input
-  130 left with ctrl-c
+  130 you quit with ctrl-c
 `;
 
 /** Options of `manual_client.py` (docs/your-files.md), so that scripts for that program also work here. */
@@ -54,11 +54,15 @@ export function addClientCommand(
       'number f of failures that the cluster tolerates; the file has 2f+1 lines',
       wholeNumberParser(0, 999_999),
     )
-    .option('--id <number>', 'in a chat: your messages begin with "client 3: "', wholeNumberParser(0, 999_999))
+    .option(
+      '--id <number>',
+      'in a chat: your client number; with 3, your messages begin with "client 3: "',
+      wholeNumberParser(0, 999_999),
+    )
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)
     .option(
       '--timeout <seconds>',
-      'give up if an operation has no answer after this time (default if the input comes from a pipe: 60)',
+      'give up if an operation is not answered within this time (default for piped input: 60)',
       parseSeconds,
     )
     .addOption(new Option('--client_id <number>').argParser(wholeNumberParser(0, 999_999)).hideHelp())
@@ -80,7 +84,7 @@ export function addClientCommand(
 /** Parses the address that the client itself uses. */
 function parseAddress(text: string): string {
   if (text === 'localhost' || text === '127.0.0.1') return text;
-  throw new InvalidArgumentError('expected localhost or 127.0.0.1, since every process runs here');
+  throw new InvalidArgumentError('expected localhost or 127.0.0.1, since all processes run on this host');
 }
 
 function parseChatName(text: string): string {

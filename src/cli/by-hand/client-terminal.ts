@@ -107,7 +107,7 @@ function greetingLines(client: StandaloneClient): readonly string[] {
   const { app, configFile } = client;
   return [
     `${app}, on ${replicaAddressesText(client)} (${printable(configFile)})`,
-    'Tab completes, arrow keys recall earlier lines, /help lists the commands, ctrl-d ends.',
+    'Tab completes, arrow keys recall earlier lines, /help lists the commands, ctrl-d quits.',
   ];
 }
 
@@ -117,11 +117,11 @@ function executeLine(line: string, client: StandaloneClient, names: Set<string>)
   if (refusal !== null) {
     process.stdout.write(`${refusal}\n`);
   } else if (word === '/help' || (word === 'help' && client.app !== 'chat')) {
-    const members = { syntax: 'members ...', description: 'changes who votes, as in: members remove 2' };
+    const members = { syntax: 'members ...', description: 'changes which replicas vote, as in: members remove 2' };
     const usage = client.app === 'chat' ? chatCommands : [...usageByApp[client.app], members];
     const width = Math.max(...usage.map(({ syntax }) => syntax.length));
     if (client.app === 'chat') process.stdout.write('  Everything you type is sent as a message, except commands:\n');
-    for (const { syntax, description } of [...usage, { syntax: '/quit', description: 'ends, as ctrl-d does' }]) {
+    for (const { syntax, description } of [...usage, { syntax: '/quit', description: 'quits, like ctrl-d' }]) {
       process.stdout.write(`  ${syntax.padEnd(width)}  ${description}\n`);
     }
   } else {
@@ -164,10 +164,10 @@ async function waitForLastAnswers(
 function printUnansweredCount({ requestLog, timeoutMs }: StandaloneClient, code: number): void {
   const many = formatQuantity(requestLog.pendingRequests.size, 'request');
   if (code === clientExitCodes.notInTime) {
-    process.stdout.write(`no answer within ${(timeoutMs ?? 0) / 1_000} s to ${many}\n`);
+    process.stdout.write(`no answer to ${many} within ${(timeoutMs ?? 0) / 1_000} s\n`);
   } else if (requestLog.pendingRequests.size > 0) {
     const them = requestLog.pendingRequests.size === 1 ? 'it' : 'them';
-    process.stdout.write(`exited without the answer to ${many}; the cluster may still execute ${them}\n`);
+    process.stdout.write(`exited with ${many} unanswered; the cluster may still execute ${them}\n`);
   }
 }
 
@@ -187,7 +187,7 @@ function createWaitReminder(client: StandaloneClient, tell: (sentence: string) =
       nextMs *= 2;
       const many = requestLog.pendingRequests.size;
       const since = `no answer to ${formatQuantity(many, 'request')} for ${Math.floor(waitedMs / 1_000)} s`;
-      tell(`${since}; asking again until most replicas are up`);
+      tell(`${since}; retrying until a majority of the replicas is up`);
     }
   }, 250);
   return {

@@ -14,7 +14,8 @@ import { reportInterruption, watchForInterruption } from '../interruption.js';
 
 export async function runClient(options: RunOptions & ClientOptions, installation: Installation): Promise<number> {
   const { config } = options;
-  if (config === undefined) return exitWithUsageError('name the file with the replicas: --config config.txt');
+  if (config === undefined)
+    return exitWithUsageError('missing --config: give the file that lists the replicas, such as config.txt');
   const wishes = { toleratedFailures: options.f ?? null, app: options.app ?? null, skipSlot: null };
   const loaded = await loadClusterWithKey(config, wishes, options.key);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
@@ -112,7 +113,7 @@ async function waitForOutcome(
     const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
     printNotice(
       `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
-        `check that most of these replicas are running, with --app ${client.app}`,
+        `check that a majority of them are running and were started with --app ${client.app}`,
     );
     return clientExitCodes.notInTime;
   }

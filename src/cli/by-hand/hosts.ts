@@ -33,11 +33,12 @@ export async function printDeployment(
 ): Promise<number> {
   const { key, app, print } = options;
   if (key === undefined)
-    return exitWithUsageError('--key FILE is needed between hosts; "paxos-tui key FILE" makes one');
+    return exitWithUsageError('a cluster on several hosts needs --key FILE; create the file with "paxos-tui key FILE"');
   const loaded = await loadClusterWithKey(config, { toleratedFailures: null, app, skipSlot: null }, key);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const { ports, multiHostSettings } = loaded.cluster;
-  if (multiHostSettings === null) return exitWithUsageError(`${config}: all replicas run on this host`);
+  if (multiHostSettings === null)
+    return exitWithUsageError(`${config}: all replicas run on this host, so there is nothing to deploy`);
   const hosts = { hosts: multiHostSettings.hosts, ports, configFile: config, keyFile: key, app, version };
   const problem = deploymentProblems[print](hosts);
   if (problem !== null) return exitWithUsageError(`${config}: ${problem}`);
@@ -61,7 +62,7 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const name = statefulSetName(hosts);
     const index = hosts.findIndex((host, place) => host !== `${name}-${place}.${name}`);
     if (index < 0) return null;
-    return `a StatefulSet names its pods: expected the host "${name}-${index}.${name}", found "${hosts[index]}"`;
+    return `StatefulSet pods have fixed names: expected the host "${name}-${index}.${name}", found "${hosts[index]}"`;
   },
 };
 
@@ -84,7 +85,7 @@ function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   const all = shellQuoted([...new Set(hosts)]);
   const own = shellQuoted(['--config', names[0], '--key', names[1], '--app', app]);
   return `#!/bin/sh
-# Starts each replica of ${names[0]} on its host, which needs paxos-tui, and says where it listens. To end number 0:
+# Starts each replica in ${names[0]} and prints its address. Every host needs paxos-tui. To stop replica 0:
 #   ssh HOST 'kill $(cat paxos-tui-cluster/replica0.pid)'
 # ${clientHint('paxos-tui', configFile, keyFile)}
 set -e
@@ -96,7 +97,7 @@ start() {
   ssh "$1" sh -s "$2" << 'END'
 cd paxos-tui-cluster
 if ! command -v paxos-tui > /dev/null; then
-  echo "$(uname -n): expected paxos-tui on the PATH that ssh gives, found none; npm install -g puts it there" >&2
+  echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it with npm install -g" >&2
   exit 1
 fi
 nohup paxos-tui replica --id "$1" ${own} > "replica$1.log" 2>&1 < /dev/null &
@@ -114,7 +115,7 @@ ${hosts.map((host, id) => `start ${shellQuoted([host, `${id}`])}`).join('\n')}
 /** Returns a sentence that says how to start a client next. */
 function clientHint(program: string, config: string, key: string): string {
   const words = shellQuoted(['--config', config, '--key', key]);
-  return `To ask the replicas: ${program} client ${words}; "attach" in place of "client" shows them.`;
+  return `To send requests: ${program} client ${words}; for a dashboard, replace "client" with "attach".`;
 }
 
 /** Returns a Dockerfile that installs this program from the archive that `npm pack` creates. */
@@ -148,7 +149,7 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
     secrets: { key: { file: composePath(keyFile) } },
     volumes: Object.fromEntries(hosts.map((_, id) => [`disk${id}`, {}])),
   };
-  return `# paxos-tui-${version}.tgz, which npm pack makes, has to lie beside this file.
+  return `# Create paxos-tui-${version}.tgz with npm pack, and put it next to this file.
 # ${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
 ${stringify(file)}`;
 }
@@ -219,7 +220,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
   ];
   const image = dockerfile(version).trimEnd().replaceAll(/^/gm, '#   ');
   const hint = clientHint(`kubectl exec -it ${name}-0 -- paxos-tui`, mounted.configFile, mounted.keyFile);
-  return `# The image paxos-tui:${version} is built from what npm pack makes:\n${image}\n# ${hint}\n${documents
+  return `# Run npm pack, then build the image paxos-tui:${version} from:\n${image}\n# ${hint}\n${documents
     .map((document) => `---\n${stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 })}`)
     .join('')}`;
 }

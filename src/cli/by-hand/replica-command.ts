@@ -6,23 +6,23 @@ import type { ReplicaOptions } from './replica.js';
 import type { RunOptions } from '../run-options.js';
 
 const helpText = `
-The file has a line for each replica, such as localhost 10000. The first line is
-replica 0. Start all replicas with the same file and app, each in a terminal of
-its own. Then start a client:
+The config file has one line per replica, such as "localhost 10000". The first
+line is replica 0. Start all replicas with the same file and app, each in its
+own terminal. Then start a client:
 
   paxos-tui client --config config.txt
 
 If you kill a replica, start it again with the same command: it reads its
 promises from its disk. Its chat log is learner0.txt in the folder of --log-dir.
 
-On several hosts, the file names each host by an address that all of them know.
+With several hosts, give each host an address that all other hosts can reach.
 All replicas and clients need the same key file:
 
   paxos-tui key cluster.key
 
 Also for this command:
-  --app <app>  app of the replicas (default: chat), or a file with a state
-               machine of yours
+  --app <app>  the app that the replicas run (default: chat), or a file with
+               your own state machine
 
 Examples:
   paxos-tui replica --id 0 --config config.txt --f 1
@@ -31,8 +31,9 @@ Examples:
   paxos-tui replica --id 0 --config hosts.txt --key cluster.key
 
 Exit codes:
-  0 ended with ctrl-c or a signal   2 bad usage or input, no port, no disk
-  70 a disk that fails, or a fault of the program itself
+  0 stopped by ctrl-c or a signal
+  2 bad usage or input, or the port or the disk cannot be opened
+  70 the disk failed, or an internal error
 `;
 
 /** Adds the command. `setExitCode` is called when the command has ended. */
@@ -40,14 +41,14 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
   program
     .command('replica')
     .description('run one replica of a log in this terminal')
-    .option('--id <n>', 'number of the replica: its line in the file, from 0', parseCount)
+    .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
     .option('--config <file>', 'file with a line "host port" for each replica')
     .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
     .option('--f <n>', 'number f of failures that the cluster tolerates; the file has 2f+1 lines', parseCount)
-    .option('--log-dir <folder>', 'folder for its chat log (default: logs)')
-    .option('--loss <ratio>', 'share of received messages to lose, such as 5%', parseRatio)
-    .option('--skip-slot <n>', 'test a gap: the first leader proposes nothing in this slot', parseCount)
-    .option('--storage <folder>', 'folder for its disk, or "memory" (default: beside the chat log)')
+    .option('--log-dir <folder>', 'folder for the chat log (default: logs)')
+    .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
+    .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
+    .option('--storage <folder>', 'folder for persistent state, or "memory" (default: next to the chat log)')
     .addOption(new Option('--replica_id <n>').argParser(parseCount).hideHelp())
     .addOption(new Option('--config_path <file>').hideHelp())
     .addOption(new Option('--log_dir <folder>').hideHelp())
@@ -107,7 +108,7 @@ function replaceLegacyOptionNames(own: ReplicaCommandOptions): Omit<ReplicaOptio
 
 function parseCount(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected a whole number from 0');
+  throw new InvalidArgumentError('expected a whole number, 0 or greater');
 }
 
 function parseRatio(text: string): number {

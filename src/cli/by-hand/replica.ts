@@ -45,13 +45,13 @@ export type ReplicaOptions = {
 export async function runReplica(options: ReplicaOptions): Promise<number> {
   const { id, config, f: toleratedFailures = null, app = 'chat', skipSlot = null } = options;
   if (id === undefined)
-    return exitWithUsageError('say which replica to run: its line in the file, from 0, as in --id 0');
-  if (config === undefined) return exitWithUsageError('name the file with the replicas: --config config.txt');
+    return exitWithUsageError('missing --id: say which replica to run; --id 0 is the first in the config file');
+  if (config === undefined)
+    return exitWithUsageError('missing --config: give the file that lists the replicas, such as config.txt');
   const loaded = await loadClusterWithKey(config, { toleratedFailures, app, skipSlot }, options.key);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const last = loaded.cluster.ports.length - 1;
-  if (id > last)
-    return exitWithUsageError(`--id: expected a replica from 0 to ${last}, one of the lines of ${config}, found ${id}`);
+  if (id > last) return exitWithUsageError(`--id ${id}: ${config} lists only replicas 0 to ${last}`);
   const interruption = watchForInterruption();
   const folders = resolveFolders(options, id);
   const printer = createDelayedPrinter();
@@ -64,7 +64,7 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
   }
   const where =
     folders.diskFolder === null
-      ? 'only in memory, so its data is lost when the replica ends'
+      ? 'only in memory, so its data is lost when the replica exits'
       : `in ${folders.diskFolder}`;
   printer.startPrinting(`replica ${id} of ${last + 1} listens on ${node.listenAddress}; its disk is ${where}`);
   const forgetLocalApp = recordRunningApp(
@@ -161,13 +161,13 @@ function createDelayedPrinter() {
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
-  const elsewhere = 'name another folder with --storage';
+  const elsewhere = 'choose another folder with --storage';
   switch (diskRefusal) {
     case 'damaged': {
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. The disk may have lost promises of this replica, so the replica must not vote with this disk. ` +
+        `${message}. Promises stored on this disk may be lost, so the replica must not vote with it. ` +
         `To bring the replica back as a new member: run "${move}", start the replica again, ` +
         `and type "members add ${id} remove ${id}" in a client`
       );
@@ -175,7 +175,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
     case 'other version':
       return `${message}; start the version of paxos-tui that wrote it, or a later one`;
     case 'other cluster':
-      return `${message}, which was started with another file or app; ${elsewhere}`;
+      return `${message}, which was started with a different config file or app; ${elsewhere}`;
     case 'other node':
     case 'no disk':
       return `${message}; ${elsewhere}`;
@@ -248,7 +248,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'ignored':
         if (effect.reason === differentLogReason) {
           return [
-            `replica ${effect.from} has ${differentLogReason}: to add this replica here, stop it and empty its folder`,
+            `replica ${effect.from} has ${differentLogReason}: to let it join this run, stop it and empty its folder`,
           ];
         }
         return effect.from === self ? [effect.reason] : [];
@@ -260,7 +260,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'adopted':
         return [`leads with ballot ${formatLogBallot(effect.ballot)}, from slot ${effect.from} on`];
       case 'leader-changed': {
-        if (effect.ballot === null) return ['no longer hears a leader'];
+        if (effect.ballot === null) return ['has lost contact with the leader'];
         const leader = nodeOfMemberId(effect.ballot.node);
         if (leader === self) return [];
         candidate = isPrepareInput(input) ? effect.ballot : null;
@@ -319,7 +319,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
-  if (number > 0) return `from slot ${from} on ${keep}`;
+  if (number > 0) return `from slot ${from} on, ${keep}`;
   return isTold ? keep : `all members are running: ${keep}`;
 }
 
@@ -329,7 +329,7 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const command = isKnown ? `members add ${self} remove ${self}` : `members add ${self}`;
-  return [`this disk is new to the log: the replica learns, but does not vote until a client sends "${command}"`];
+  return [`this replica has a new disk: it learns decisions, but cannot vote until a client sends "${command}"`];
 }
 
 /**
@@ -341,7 +341,7 @@ function summarizeRecovery(effects: readonly Effect[], lines: readonly string[])
   if (last === undefined) return [...lines];
   const rest = lines.filter((line) => !/^(?:slots? |EXECUTION |installed )/.test(line));
   const end = last.type === 'applied' ? last.decree : ((last.decree - 1) as Slot);
-  return [`back from disk with all slots up to ${end}`, historyLine(end, last.history), ...rest];
+  return [`back from disk: recovered all slots up to ${end}`, historyLine(end, last.history), ...rest];
 }
 
 const leaderLine = (ballot: Ballot): string =>

@@ -81,7 +81,7 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
     'beyond the course:',
     ...own.flatMap((each) => courseCheckLines(each, width)),
     '',
-    ...(causes.length === 0 ? [] : ['likely because of how the files were written:']),
+    ...(causes.length === 0 ? [] : ['the likely cause is the format of the files:']),
     ...causes.map((cause) => `           ${cause}`),
     ...(causes.length === 0 ? [] : ['']),
     closingText(checks),
@@ -103,7 +103,7 @@ function closingText(checks: readonly CourseCheck[]): string {
   if (failed.length > 0)
     return `${formatQuantity(failed.length, 'check')} failed: ${failed.map(({ name }) => name).join(', ')}`;
   const must = checks.some(({ state, mustFail }) => state === 'Failed' && mustFail);
-  return must ? 'every check is as it must be' : 'every check is OK';
+  return must ? 'every check has the expected result' : 'every check is OK';
 }
 
 /** Creates the JSON report. Values are quoted, since JSON cannot hold arbitrary bytes. */

@@ -8,9 +8,9 @@ import type { Installation } from '../installation.js';
 import type { RunOptions } from '../run-options.js';
 
 const kitHelpText = `
-Writes acceptor.sh, proposer.sh, learner.sh, learn.sh and client.sh, which are
-called as ./ROLE.sh ID CONFIG, and the program that they start. The folder can be
-copied to any machine with Node. An earlier kit in it is replaced.
+Writes the scripts acceptor.sh, proposer.sh, learner.sh, learn.sh and client.sh,
+and the program that they start. Run a script as ./ROLE.sh ID CONFIG. You can
+copy the folder to any machine with Node. An existing kit is overwritten.
 
 Examples:
   paxos-tui course-kit paxos
@@ -34,7 +34,7 @@ export function addCourseCommands(
     });
   program
     .command('course-kit')
-    .description('write our programs for the course to a folder; they need only Node')
+    .description('write ready-made programs for the multicast course to a folder; they need only Node')
     .argument('<folder>', 'an empty or new folder')
     .addHelpText('after', kitHelpText)
     .action(async (folder: string) => {

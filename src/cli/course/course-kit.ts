@@ -25,9 +25,11 @@ export async function writeCourseKit(folder: string, { courseFolder }: Installat
       await chmod(copy, file.endsWith('.sh') ? 0o755 : 0o644);
     }
   } catch (error) {
-    return exitWithUsageError(`${folder}: the kit cannot be written there (${errorReason(error)})`);
+    return exitWithUsageError(`${folder}: cannot write the kit to this folder (${errorReason(error)})`);
   }
-  process.stdout.write(`wrote all programs to ${folder}: start ./acceptor.sh ID CONFIG and the others there\n`);
+  process.stdout.write(
+    `wrote all programs to ${folder}; in that folder, run ./acceptor.sh ID CONFIG and the other scripts\n`,
+  );
   return exitCodes.success;
 }
 
@@ -46,7 +48,7 @@ async function folderProblem(folder: string): Promise<string | null> {
   }
   const [first] = names;
   if (first === undefined || (await isCourseKit(folder))) return null;
-  return `expected an empty folder or an earlier kit, found ${first} in it`;
+  return `the folder contains ${first}; choose an empty folder or one with an earlier kit`;
 }
 
 async function isCourseKit(folder: string): Promise<boolean> {

@@ -5,7 +5,7 @@ import { exitCodes } from '../exit-codes.js';
 
 function exitWithError(error: unknown): never {
   const sentence = error instanceof Error ? error.message : String(error);
-  writeStderr(`this is a fault of the program itself: ${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
+  writeStderr(`internal error: ${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
   if (process.env.PAXOS_TUI_STACK !== undefined && error instanceof Error) writeStderr(error.stack ?? '');
   process.exit(exitCodes.fatalError);
 }

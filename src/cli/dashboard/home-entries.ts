@@ -69,7 +69,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       teaches: [
         'Small tasks with a short explanation after each: what a ballot is for, why a majority is enough, and what ' +
           'a node must remember when it restarts.',
-        'No knowledge needed. Press ] for the next step, [ for the previous one.',
+        'No prior knowledge needed. Press ] for the next step, [ for the previous one.',
       ],
       target: { type: 'step', name: 'ballot' },
     },
@@ -79,7 +79,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       name: '',
       title: 'Then: a log that outlives its leader',
       teaches: [
-        'Three more tasks, with replicas and a broadcast: who becomes leader, who may vote, and why all agree ' +
+        'Three more tasks, with replicas and a broadcast: who becomes leader, who may vote, and why all nodes agree ' +
           'on one order.',
       ],
       target: { type: 'step', name: 'new-leader' },
@@ -94,7 +94,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lectures.map(({ file, title }) => ({
       section: 'Learn' as const,
-      group: 'lectures, for a class or to read',
+      group: 'lectures, to present or to read',
       name: '',
       title,
       teaches: ['Press Space to continue, Backspace to go back, and q to end the lecture.'],
@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Enter shows it step by step, and then what goes wrong without this rule.'],
+      teaches: [answer, 'Enter shows this rule step by step, and then what goes wrong without it.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) =>
@@ -266,7 +266,7 @@ async function runningClusterEntries(): Promise<readonly HomeEntry[]> {
       title: `${run.preset.name}, since ${timeText(new Date(run.startedAt), now)}`,
       teaches: [
         run.preset.title,
-        'It runs in another terminal and keeps running when you leave. You can watch and control it.',
+        'This cluster runs in another terminal and keeps running when you leave. You can watch and control it.',
       ],
       target: { type: 'cluster', url } as const,
     };

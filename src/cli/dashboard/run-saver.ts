@@ -112,7 +112,7 @@ async function savePage(
   if (!page.ok) {
     return {
       isSaved: false,
-      text: `Save the run with :record, then write a part of it with "paxos-tui export": ${page.reason}.`,
+      text: `Save the run with :record, then export part of it with "paxos-tui export": ${page.reason}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
@@ -132,7 +132,7 @@ function exportDiagram(
     mermaid: () => mermaidOf(diagramOf(run, records, selection)),
     shiviz: () => shivizOf(run, records, selection).text,
   }[format]();
-  return { text, note: `what is on the screen, ${(fromMs / 1_000).toFixed(3)} s to ${(toMs / 1_000).toFixed(3)} s,` };
+  return { text, note: `the visible diagram (${(fromMs / 1_000).toFixed(3)} s to ${(toMs / 1_000).toFixed(3)} s)` };
 }
 
 /** Converts the steps of the nodes to the commands of a scenario. Runs of a log or a broadcast cannot be converted. */
@@ -172,7 +172,7 @@ export async function presetWithManualFaults(
 ): Promise<{ readonly text: string; readonly note: string } | { readonly problem: string }> {
   const [first] = records;
   if (openedTarget?.type !== 'preset' || !/^[^/]+$|\.ya?ml$/.test(openedTarget.name) || first?.kind !== 'run') {
-    return { problem: 'Only the run of a preset can be saved as a preset.' };
+    return { problem: 'Only a run that you opened from a preset can be saved as a preset.' };
   }
   const isShipped = (await presetNames(presetsFolder)).includes(openedTarget.name);
   const document = parseDocument(
@@ -188,7 +188,8 @@ export async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined) return { problem: 'You injected no faults that a preset can contain.' };
+  if (earliest === undefined)
+    return { problem: 'Nothing to save: you injected no faults that can be stored in a preset.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;
@@ -203,7 +204,7 @@ export async function presetWithManualFaults(
   if (pace !== 'full') document.set('headless', pace);
   document.set('seed', first.preset.seed);
   const others = userRequests.length - written.length;
-  const left = others === 0 ? '' : ` (without ${formatQuantity(others, 'request')} that a preset cannot contain)`;
+  const left = others === 0 ? '' : ` (omitting ${formatQuantity(others, 'action')} that a preset cannot store)`;
   return { text: String(document), note: `${formatQuantity(written.length, 'fault')}${left}` };
 }
 

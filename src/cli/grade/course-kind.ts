@@ -27,12 +27,12 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: 'a tenth of all messages is lost: all receivers miss the same ones',
+    about: '10% of messages are lost; all receivers miss the same ones',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },
   'catch-up': {
-    about: 'one learner starts between the two clients',
+    about: 'one learner starts late: after client 1, before client 2',
     values: 100,
     planOverrides: { hasLateLearner: true },
   },
@@ -47,7 +47,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'a tenth of all messages is lost: each receiver misses different ones',
+    about: '10% of messages are lost; each receiver misses different ones',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

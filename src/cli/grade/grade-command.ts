@@ -8,26 +8,26 @@ import type { RunOptions } from '../run-options.js';
 import type { GradeOptions } from './grade.js';
 
 const helpText = `
-A submission is a folder with acceptor.sh, proposer.sh, learner.sh and client.sh
-of the course on atomic broadcast. Each test runs in a copy of it, in a network of
-its own. Tests:
+A submission for the atomic broadcast course is a folder with acceptor.sh,
+proposer.sh, learner.sh and client.sh. Each test runs in a copy of the folder,
+on an isolated network. Tests:
 
   run            each of two clients submits 100 values
-  run-1000       each of them submits 1,000 values
-  loss           a tenth of all messages is lost: all receivers miss the same ones
-  catch-up       one learner starts between the two clients
+  run-1000       each of two clients submits 1,000 values
+  loss           10% of messages are lost; all receivers miss the same ones
+  catch-up       one learner starts late: after client 1, before client 2
   2-acceptors    two of three acceptors run
   1-acceptor     one of three acceptors runs: learners must not learn anything
-  own-loss       a tenth of all messages is lost: each receiver misses different ones
+  own-loss       10% of messages are lost; each receiver misses different ones
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leading proposer is killed while clients submit values
 
-FAILED: values were not learned in time. WRONG: something happened that must never
-happen, such as another order, a value learned twice, or one without a quorum.
-"too busy": the test failed while other software kept this machine busy, also when
-it was repeated, so there is no verdict.
+FAILED: values were not learned in time. WRONG: safety was violated; for
+example, learners disagree on the order, or a value was learned twice or without
+a quorum. "too busy": there is no verdict, because other software kept this
+machine busy each time the test failed.
 
-With -w or --bin a submission is one program, which runs as each node of a cluster,
+With -w or --bin, a submission is one program that is started once per node,
 as with "paxos-tui host". Its tests inject one kind of fault each:
 
   calm, delay, loss, partition, pause, kill
@@ -39,8 +39,9 @@ Examples:
   paxos-tui grade ./submissions/* -w broadcast --bin node.py
 
 Exit codes:
-  0 all submissions passed all tests   1 a test was not passed
-  2 bad usage or input   4 no test failed, but the machine was too busy for some
+  0 all submissions passed all tests   1 a test failed
+  2 bad usage or input
+  4 no test failed, but some have no verdict because the machine was too busy
 `;
 
 type GradeCommandOptions = GradeOptions & {
@@ -60,7 +61,7 @@ export function addGradeCommand(
   program
     .command('grade')
     .description('test submissions one after the other, and print a table of the results')
-    .argument('[submissions...]', 'folders, or programs with -w')
+    .argument('[submissions...]', 'submission folders; with -w: programs')
     .addOption(
       new Option('-w, --workload <name>', 'the workload, if each submission is one program').choices(hostedWorkloads),
     )
@@ -71,9 +72,9 @@ export function addGradeCommand(
     .option('--csv <file>', 'write the results as CSV to this file')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')
-    .option('--time-limit <seconds>', 'limit for each submission', parseSeconds, 600)
+    .option('--time-limit <seconds>', 'time limit for each submission', parseSeconds, 600)
     .option('--config <file>', "the programs' paxos.conf (default: the one in each folder or next to it)")
-    .option('--may-leave', "use this machine's network if the system does not allow a separate one")
+    .option('--may-leave', "use this machine's network if an isolated network cannot be created")
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

@@ -42,7 +42,9 @@ export async function gradeSubmissions(
     return exitWithUsageError("missing required argument 'submissions'; see paxos-tui grade --help");
   const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
   if (unknown !== undefined) {
-    return exitWithUsageError(`--only ${unknown}: expected some of ${kind.tests.map(({ name }) => name).join(', ')}`);
+    return exitWithUsageError(
+      `--only ${unknown}: expected one or more of ${kind.tests.map(({ name }) => name).join(', ')}`,
+    );
   }
   const problem = outputProblem([csv, junit], recordings);
   if (problem !== null) return exitWithUsageError(problem);

@@ -24,10 +24,10 @@ const nodeTests = {
     about: 'messages take up to 100 ms, and overtake one another',
     planOverrides: { rules: [{ ...noFault, delayMinMs: 0, delayMaxMs: 100 }] },
   },
-  loss: { about: 'a twentieth of all messages is lost', planOverrides: { rules: [{ ...noFault, lossRatio: 0.05 }] } },
+  loss: { about: '5% of messages are lost', planOverrides: { rules: [{ ...noFault, lossRatio: 0.05 }] } },
   partition: { about: 'the network is partitioned again and again', planOverrides: { nemesis: ['partition'] } },
   pause: { about: 'nodes are paused for a while', planOverrides: { nemesis: ['pause'] } },
-  kill: { about: 'nodes are killed, and restart in their folders', planOverrides: { nemesis: ['kill'] } },
+  kill: { about: 'nodes are killed, and restart with their files intact', planOverrides: { nemesis: ['kill'] } },
 } as const satisfies { readonly [name: string]: NodeTest };
 
 const timeLimitMs = 15_000;

@@ -14,7 +14,7 @@ import { exitWithUsageError, printNotice } from '../say.js';
 
 const helpText = `
 The program is started once for each node. It reads messages from standard input
-and writes messages to standard output, one JSON object a line:
+and writes messages to standard output, one JSON object per line:
 
   {"src": "c1", "dest": "n1", "body": {"type": "echo", "msg_id": 1, "echo": 2}}
 
@@ -24,15 +24,15 @@ program answers it with init_ok. Nodes can also use the services lin-kv, seq-kv,
 lww-kv and lin-tso.
 
 Latency and loss apply between nodes, not between a node and its clients. Each
-node runs in a folder of its own, and finds its files there after a restart.
+node runs in its own folder, and its files survive a restart.
 
 Without a dashboard only warnings and the verdict are printed. --log-level info
-also prints what the nodes log, and the recording always has it.
+also prints the logs of the nodes. A recording always includes these logs.
 
-With --course the folder contains acceptor.sh, proposer.sh, learner.sh and
-client.sh of the course on atomic broadcast, or src/main.py of its 2025 edition.
-They are started as the course's harness starts them. Here latency, loss and
-cuts apply between any two programs.
+--course takes a folder for the atomic broadcast course, with acceptor.sh,
+proposer.sh, learner.sh and client.sh, or with src/main.py (2025 edition). The
+programs are started the same way as in the course's test harness. With
+--course, latency, loss and cut links apply between any two programs.
 
 Examples:
   paxos-tui host --course ./MyPaxos
@@ -42,7 +42,7 @@ Examples:
 
 Exit codes:
   0 all properties hold, and the nodes answer   1 a property is violated
-  2 bad usage, or the program does not exist    4 unknown
+  2 bad usage, or the program does not exist    4 the verdict is unknown
   3 a node did not start, exited by itself or stopped answering
 `;
 
@@ -71,7 +71,7 @@ export function addHostCommand(
   program
     .command('host')
     .alias('test')
-    .description('run your own implementation, in any language, inject faults and judge it')
+    .description('run your own implementation (in any language), inject faults and check the results')
     .configureHelp({
       ...program.configureHelp(),
       showGlobalOptions: true,
@@ -87,9 +87,9 @@ export function addHostCommand(
     .option('--node-count <n>', 'number of nodes', parseNodeCount, 5)
     .option('--nodes <names>', 'names of the nodes, such as n1,n2,n3, instead of --node-count', parseNodeNames)
     .option('--time-limit <seconds>', 'how long clients send requests (default with --headless: 60)', parseSeconds)
-    .option('--rate <n>', 'requests a second of all clients together', parseRate, 5)
+    .option('--rate <n>', 'requests per second, summed over all clients', parseRate, 5)
     .addOption(
-      new Option('--concurrency <n>', 'number of clients; 4n means four for each node')
+      new Option('--concurrency <n>', 'number of clients; 4n means four per node')
         .argParser(parseConcurrency)
         .default({ count: 1, isEach: true }, '1n'),
     )
@@ -97,27 +97,27 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how the delay varies: not at all, evenly from 0 to twice the delay, or mostly short',
+        'distribution of the delay; uniform is from 0 to twice --latency, exponential is mostly short',
       )
         .choices(latencyDistributions)
         .default('constant'),
     )
-    .option('--loss <ratio>', 'share of messages between nodes that is lost, such as 5%', parseRatio, 0)
+    .option('--loss <ratio>', 'fraction of messages between nodes to drop, such as 5%', parseRatio, 0)
     .addOption(
       new Option(
         '--nemesis <faults>',
-        `faults injected at random times: ${nemesisNames.join(', ')}, or several of them with commas`,
+        `faults to inject at random times: ${nemesisNames.join(', ')}, or a comma-separated list`,
       )
         .argParser(parseNemesis)
         .default([], 'none'),
     )
-    .option('--nemesis-interval <seconds>', 'average time between a fault and its end', parseSeconds, 10)
+    .option('--nemesis-interval <seconds>', 'average length of a fault, and of the break after it', parseSeconds, 10)
     .addOption(
       new Option('--topology <name>', 'broadcast: which nodes are neighbours').choices(topologyNames).default('grid'),
     )
     .option(
       '--availability <share>',
-      'share of requests that must succeed, such as 0.95, or the word total',
+      'fraction of requests that must succeed, such as 0.95, or "total" for all',
       parseAvailability,
     )
     .addOption(createConsistencyOption())
@@ -136,15 +136,15 @@ export function addHostCommand(
     )
     .option('--log-stderr', 'with --headless: print what the nodes log, as --log-level info does')
     .option('--log-net-send', 'with --headless: print all messages, too, as --log-level debug does')
-    .option('--log-net-recv', 'the same')
-    .option('--test-count <n>', 'has no effect: each command is one test')
-    .option('--cwd <folder>', 'run all nodes in this folder, instead of a folder for each')
+    .option('--log-net-recv', 'same as --log-net-send')
+    .option('--test-count <n>', 'ignored: this command always runs one test')
+    .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--course <folder>', 'run the programs of the course in this folder, instead of --bin')
     .option('--config <file>', "with --course: the programs' paxos.conf (default: the one in the folder or next to it)")
     .option(
       '--values <n>',
-      'with --course: values that each of the two clients submits',
+      'with --course: how many values each of the two clients submits',
       wholeNumberParser(0, 100_000),
       100,
     )
@@ -153,8 +153,8 @@ export function addHostCommand(
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )
-    .option('--settle <seconds>', 'with --course: time between the start of proposers and clients', parseSeconds, 2)
-    .option('--may-leave', "with --course: use this machine's network if the system does not allow a separate one")
+    .option('--settle <seconds>', 'with --course: how long after the proposers the clients start', parseSeconds, 2)
+    .option('--may-leave', "with --course: use this machine's network if an isolated network cannot be created")
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {
       const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
@@ -164,7 +164,7 @@ export function addHostCommand(
         setExitCode(exitWithUsageError(`${flag} works only with ${own.course === undefined ? '--course' : '--bin'}`));
         return;
       }
-      if (own.testCount !== undefined) printNotice('--test-count has no effect here: each command is one test');
+      if (own.testCount !== undefined) printNotice('--test-count is ignored: this command always runs one test');
       const options = { ...program.opts<RunOptions>(), ...logLevelOf(own, program) };
       if (own.course !== undefined) {
         const { hostCourseFolder } = await import('./host-course.js');
@@ -204,14 +204,16 @@ function parseConsistencyModels(text: string): ConsistencyModel {
   const strongest = consistencyModels.findLast((model) => names.includes(model));
   if (strongest !== undefined && names.every((name) => consistencyModels.some((model) => model === name)))
     return strongest;
-  throw new InvalidArgumentError(`expected ${consistencyModels.join(', ')}, or several of them with commas`);
+  throw new InvalidArgumentError(`expected ${consistencyModels.join(', ')}, or a comma-separated list`);
 }
 
 function parseNodeNames(text: string): readonly string[] {
   const names = text.split(',').map((name) => name.trim());
   const isValid = names.every((name) => /^[a-z][\w.-]{0,39}$/i.test(name) && !/^c\d+$/.test(name));
   if (isValid && names.length <= nodeCountMax && new Set(names).size === names.length) return names;
-  throw new InvalidArgumentError('expected different names such as n1,n2,n3; c1, c2 and so on are clients');
+  throw new InvalidArgumentError(
+    'expected distinct names such as n1,n2,n3; the names c1, c2, ... are reserved for clients',
+  );
 }
 
 const nodeCountMax = 100;
@@ -221,24 +223,24 @@ export const parseNodeCount = wholeNumberParser(1, nodeCountMax);
 
 function parseRate(text: string): number {
   if (/^\d{1,6}(?:\.\d{1,3})?$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected requests a second, such as 100');
+  throw new InvalidArgumentError('expected requests per second, such as 100');
 }
 
 function parseConcurrency(text: string): Concurrency {
   const [, digits, each] = /^(\d{1,3})(n?)$/.exec(text) ?? [];
   if (digits !== undefined && Number(digits) > 0) return { count: Number(digits), isEach: each === 'n' };
-  throw new InvalidArgumentError('expected a number such as 10, or 4n for four clients for each node');
+  throw new InvalidArgumentError('expected a number such as 10, or 4n for four clients per node');
 }
 
 function parseAvailability(text: string): number {
   const share = text === 'total' ? 1 : parseRatioText(text);
   if (share !== null) return share;
-  throw new InvalidArgumentError('expected the word "total", or a share such as 0.95');
+  throw new InvalidArgumentError('expected the word "total", or a fraction such as 0.95');
 }
 
 function parseNemesis(text: string): readonly NemesisName[] {
   const names = text.split(',').map((name) => name.trim());
   const known = names.flatMap((name) => nemesisNames.find((each) => each === name) ?? []);
   if (known.length === names.length) return known;
-  throw new InvalidArgumentError(`expected ${nemesisNames.join(', ')}, or several of them with commas`);
+  throw new InvalidArgumentError(`expected ${nemesisNames.join(', ')}, or a comma-separated list`);
 }

@@ -87,7 +87,7 @@ function harderCommand(
 export function createHostPlan(own: HostOptions, options: RunOptions): HostedRunPlan | string {
   const { bin, cwd, nodes, concurrency } = own;
   const nodeCount = nodes?.length ?? own.nodeCount;
-  if (bin === null) return 'expected --bin with the program to run as a node; see paxos-tui host --help';
+  if (bin === null) return 'missing --bin: give the program to run as a node; see paxos-tui host --help';
   const isPath = bin.includes('/') || statSync(bin, { throwIfNoEntry: false })?.isFile() === true;
   const command = isPath ? resolve(bin) : bin;
   const problem = isPath ? programFileProblem(bin, command) : null;

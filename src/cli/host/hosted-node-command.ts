@@ -4,10 +4,10 @@ import type { HostedNodeOptions } from './hosted-node.js';
 
 const helpText = `
 Reads messages from standard input and writes messages to standard output, one
-JSON object a line, as described in "paxos-tui host --help". So any harness that
-exchanges such messages can judge our replicas, with the workload lin-kv. With
---disk a node remembers its promises after a kill; without it, it comes back
-without a vote.
+JSON object per line, as described in "paxos-tui host --help". Any harness that
+uses this format can test the built-in replicas with the lin-kv workload. With
+--disk, a node remembers its promises after it is killed. Without --disk, a
+restarted node cannot vote.
 
 Examples:
   paxos-tui node --script ./paxos-node --disk disks
@@ -15,7 +15,7 @@ Examples:
 
 Exit codes:
   0 the input ended   2 bad usage or input, or the disk cannot be opened
-  70 the disk failed, or an error in paxos-tui itself
+  70 the disk failed, or an internal error
 `;
 
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {

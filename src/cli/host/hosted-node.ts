@@ -187,7 +187,7 @@ async function startVirtualClient(
       if (sockets.handleDatagramBody(message.body)) return;
       const operation = storeOperationOf(message.body);
       if (operation === null) {
-        const text = 'this node supports only read, write and cas, of the workload lin-kv';
+        const text = 'this node supports only read, write and cas (the lin-kv workload)';
         sendReply(message, { type: 'error', code: 10, text });
         return;
       }
@@ -251,7 +251,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `nodes will find data of earlier runs in ${disk}, and a checker calls this data invented: use a relative folder`,
+      `${disk} keeps data from earlier runs, which a checker reports as values that nobody wrote; use a relative path`,
     );
   }
   return exitCodes.success;

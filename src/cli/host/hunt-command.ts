@@ -9,18 +9,18 @@ import { createConsistencyOption, parseNodeCount } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
 
 const helpText = `
-The program is started once for each node and speaks JSON lines, as for host.
-Only hunt delivers messages. It chooses which one arrives next, which one is
-lost, and when a node is killed and started again.
+The program is started once for each node and exchanges JSON messages, as in
+"paxos-tui host". hunt controls the network: it chooses which message arrives
+next, which is lost, and when a node is killed and restarted.
 
 A schedule that violates a property is reduced to the fewest steps, printed, and
-kept in a file. Repeat it after each change of your program:
+saved to a file. Replay it after each change to your program:
 
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-A node runs in a folder of its own, and finds its files there after a kill. A
-program that keeps its state only in memory forgets it: try --faults loss first.
+Each node runs in its own folder, and its files survive a kill. If your program
+keeps its state only in memory, a kill erases it, so try --faults loss first.
 
 Exit codes:
   0 no schedule violated a property     1 a property is violated
@@ -34,7 +34,7 @@ export function addHuntCommand(
 ): void {
   program
     .command('hunt')
-    .description('search for messages, losses and kills in an order that breaks your implementation')
+    .description('search for an order of deliveries, losses and kills that breaks your implementation')
     .argument('[words...]', 'arguments for the program, after --')
     .requiredOption('--bin <file>', 'the program: a file, or a command in PATH')
     .addOption(
@@ -46,11 +46,11 @@ export function addHuntCommand(
     .addOption(createConsistencyOption())
     .option('--time-limit <seconds>', 'how long to search', parseSeconds, 60)
     .addOption(
-      new Option('--faults <names>', 'faults to try: loss, kill, both with a comma, or none')
+      new Option('--faults <names>', 'faults to try: "loss", "kill", "loss,kill" or "none"')
         .argParser(parseFaults)
         .default(huntFaults, huntFaults.join(',')),
     )
-    .option('--out <file>', 'the file for a schedule that fails (default: hunt-SEED.txt)')
+    .option('--out <file>', 'save a failing schedule to this file (default: hunt-SEED.txt)')
     .option('--replay <file>', 'repeat the schedule in this file instead of searching')
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: Omit<HuntCommandOptions, 'programArguments'>) => {
@@ -64,5 +64,5 @@ function parseFaults(text: string): readonly HuntFault[] {
   const names = text.split(',').map((name) => name.trim());
   const known = names.flatMap((name) => huntFaults.find((each) => each === name) ?? []);
   if (known.length === names.length) return known;
-  throw new InvalidArgumentError('expected loss, kill, both with a comma, or none');
+  throw new InvalidArgumentError('expected "loss", "kill", "loss,kill" or "none"');
 }

@@ -87,8 +87,8 @@ async function search(
   }
   if (!habits.isRepeatable) {
     printNotice(
-      'the program behaves differently each time, as with timers or random numbers: ' +
-        'failures still count, but it may take several attempts to repeat one',
+      'the program is not deterministic (it may use timers or random numbers): ' +
+        'failures still count, but it may take several attempts to reproduce one',
     );
   }
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
@@ -124,7 +124,7 @@ async function search(
   const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
-    `Seed ${seed}, ${formatQuantity(scheduleCount, 'schedule')}; in the shortest one that fails, ` +
+    `Seed ${seed}, ${formatQuantity(scheduleCount, 'schedule')} tried; in the shortest failing schedule, ` +
       `${formatQuantity(deliveries, 'message')} ${deliveries === 1 ? 'is' : 'are'} delivered.`,
     `Repeat it: ${command}`,
   ];
@@ -135,7 +135,7 @@ async function search(
   } catch (error) {
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
-  printNotice(`kept in ${file}; repeat it: ${command}`);
+  printNotice(`schedule saved to ${file}; repeat it: ${command}`);
   return keepRecording(shortest, options, exitCodes.propertyViolated);
 }
 
@@ -152,7 +152,7 @@ async function repeat(
   process.stdout.write(options.json === true ? resultJson(result, { file: own.replay }) : text);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
   const passedOver =
-    left === 0 ? '' : `; ${left} of ${formatQuantity(schedule.commands.length, 'step')} were not possible`;
+    left === 0 ? '' : `; ${left} of ${formatQuantity(schedule.commands.length, 'step')} could not be replayed`;
   printNotice(`no property was violated this time${passedOver}`);
   return keepRecording(result, options, exitCodes.success);
 }

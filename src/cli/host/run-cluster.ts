@@ -114,7 +114,7 @@ async function judgeCluster(
   if (cost !== null) printLines(runCostLines(cost), options);
   printResult(verdict, result, `${seed} (repeat with --seed ${seed})`, options);
   if (verdict.state === 'holds' && !hadFaults && report.harderCommand !== undefined) {
-    printLines(['this run had no faults and no delays. Try harder:', `  ${report.harderCommand}`], options);
+    printLines(['this run had no faults and no delays. For a harder test, run:', `  ${report.harderCommand}`], options);
   }
   if (keptPath !== null) printNotice(violationNotice(keptPath));
   writeJunitReport(report, verdict, null, cost);
@@ -160,8 +160,7 @@ export async function waitForJudge(watch: SessionWatch, isDone: () => boolean): 
 function outputFileProblem(junit: string | undefined, options: RunOptions): string | null {
   const { record } = options;
   const problem = whyNotWritable('--record', record);
-  if (junit !== undefined && !isHeadless(options))
-    return '--junit reports on a run without a dashboard: add --headless';
+  if (junit !== undefined && !isHeadless(options)) return '--junit does not work with the dashboard: add --headless';
   return problem ?? (junit === undefined ? null : junitFileProblem(junit));
 }
 

@@ -10,8 +10,8 @@ Examples:
   paxos-tui ask                          list all questions
   paxos-tui ask may a restarted proposer reuse its ballot
   paxos-tui ask 2                        show the second question step by step
-  paxos-tui ask 2 --without-rule         the same messages without its rule
-  paxos-tui ask 32 --without-rule 3      without the third rule behind the answer
+  paxos-tui ask 2 --without-rule         the same run with the rule broken
+  paxos-tui ask 32 --without-rule 3      break the third rule of the answer
 
 With --headless the answers are printed.
 `;
@@ -19,9 +19,9 @@ With --headless the answers are printed.
 export function addAskCommand(program: Command, installation: Installation, setExitCode: (code: number) => void): void {
   program
     .command('ask')
-    .description('answer a question about Paxos, in your own words')
-    .argument('[words...]', 'any words of the question, or its number')
-    .option('--without-rule [which]', 'after a number: show what goes wrong without the rule')
+    .description('ask a question about Paxos in your own words')
+    .argument('[words...]', 'keywords of the question, or its number')
+    .option('--without-rule [which]', 'with a question number: show what goes wrong without the rule')
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {
       const [typed, options] = [words.join(' '), program.opts<RunOptions>()];

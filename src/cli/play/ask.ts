@@ -20,10 +20,10 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => topic))]);
     return exitWithUsageError(
-      `no question fits: ${typed}\nthe topics are ${topics}; paxos-tui ask lists all questions`,
+      `no question matches: ${typed}\nthe topics are ${topics}; paxos-tui ask lists all questions`,
     );
   }
-  if (!fits) printNotice(`no question fits exactly: ${typed}\nthe nearest ones are:`);
+  if (!fits) printNotice(`no question matches exactly: ${typed}\nthe closest questions are:`);
   if (options.json === true) {
     const told = found.map(({ number, topic, question, answer }) => ({ number, topic, question, answer }));
     process.stdout.write(`${JSON.stringify(told)}\n`);

@@ -7,9 +7,9 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError, printNotice } from '../say.js';
 
 const helpText = `
-A lecture is a text of steps. Each step names a moment of a run, and has a text
-for the class. Space goes on, Backspace goes back, and only q ends it. A lecture
-always shows the same run, however fast you play it.
+A lecture is a text file of steps. Each step stops at a moment of a run and
+shows a text to the class. Space continues, Backspace goes back, and only q ends
+the lecture. A lecture always shows the same run, however fast you play it.
 
 Examples:
   paxos-tui lecture duel              two proposers in a duel
@@ -19,13 +19,13 @@ Examples:
   paxos-tui lecture duel --figures slides --handout pages
                                       write an SVG for each step, and web pages
 
-A file:
+A lecture file:
   # Two proposers in a duel
 
   run duel                            a preset, a scenario or a broken version
   seed: 3                             settings of the preset
 
-  until 1.p1                          also 2.0s, slot 7, event 92, or words
+  until 1.p1                          or 2.0s, slot 7, event 92, event log text
   Another proposer has a higher ballot.
 `;
 
@@ -40,8 +40,8 @@ export function addLectureCommand(
     .command('lecture')
     .description('play a lecture step by step, or write its figures and web pages')
     .argument('<lecture>', 'duel, leader, disk, or a file')
-    .option('--figures <folder>', 'write an SVG of 16:9 for each step')
-    .option('--handout <folder>', 'write web pages that students open')
+    .option('--figures <folder>', 'write a 16:9 SVG figure for each step')
+    .option('--handout <folder>', 'write web pages for students')
     .addHelpText('after', helpText)
     .action(async (name: string, own: LectureOptions) => {
       const options = program.opts<RunOptions>();
@@ -80,6 +80,6 @@ async function writeLecture(
     (handout === undefined ? null : await writeHandout(handout, lecture, installation));
   if (problem !== null) return exitWithUsageError(problem);
   if (figures !== undefined) printNotice(`wrote ${lecture.steps.length} figures to ${figures}`);
-  if (handout !== undefined) printNotice(`wrote the pages to ${handout}; students open index.html`);
+  if (handout !== undefined) printNotice(`wrote the pages to ${handout}; students should open index.html`);
   return exitCodes.success;
 }

@@ -39,7 +39,7 @@ export async function readLecture(name: string, installation: Installation): Pro
   const read = await readScenarioText(isShipped ? shipped : name);
   if (read.ok) return playLecture(read.text, name, installation);
   const names = (await readdir(installation.lecturesFolder)).map((file) => path.basename(file, '.txt'));
-  const hint = read.isAbsent ? `; the lectures that come with the program are ${formatList(names)}` : '';
+  const hint = read.isAbsent ? `; the built-in lectures are ${formatList(names)}` : '';
   return { ok: false, reason: `${name}: ${read.reason}${hint}` };
 }
 
@@ -66,11 +66,11 @@ async function playLecture(text: string, file: string, installation: Installatio
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
-      return refuse(`the run has no such moment after the last step: ${moment}; expected one like ${momentExamples}`);
+      return refuse(`"${moment}" does not occur after the previous step; expected a moment like ${momentExamples}`);
     }
     steps.push({ records, event, text: others.join(' ') });
   }
-  if (steps.length === 0) return { ok: false, reason: `${file}: expected steps, each begins with "until MOMENT"` };
+  if (steps.length === 0) return { ok: false, reason: `${file}: has no steps; begin each step with "until MOMENT"` };
   return { ok: true, lecture: { title, steps } };
 }
 

@@ -111,7 +111,7 @@ export async function openQuestion(
   if (rule === undefined)
     return {
       ok: false,
-      reason: `question ${number} has ${formatQuantity(rules.length, 'rule')}, no rule ${withoutRule}`,
+      reason: `question ${number} has only ${formatQuantity(rules.length, 'rule')}, so there is no rule ${withoutRule}`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =
@@ -136,15 +136,15 @@ export async function openQuestion(
     },
   };
   const next = !isBroken
-    ? 'Then ] shows the same run with one rule missing.'
-    : `Then ] ${isLast ? 'is the next question' : 'shows another way to break it'}.`;
+    ? 'Then press ] to see the same run with one rule missing.'
+    : `Then press ] ${isLast ? 'for the next question' : 'to break another rule'}.`;
   const where =
     openingStepCount <= setUpStepCount
-      ? 'A run that shows it begins below:'
-      : 'Below is a run, just before the moment that matters:';
+      ? 'An example run begins below.'
+      : 'The run below is paused just before the key moment.';
   const opening = isBroken
-    ? `${brokenVersionOf(rule.bug).sentence} Space goes on until it goes wrong. ${next}`
-    : `${answer} ${where} Space goes on. ${next}`;
+    ? `${brokenVersionOf(rule.bug).sentence} Press Space until the run goes wrong. ${next}`
+    : `${answer} ${where} Press Space to continue. ${next}`;
   if (isPlayable(script)) {
     const playground = createPlayground({ title: `Question ${number}`, script, createMachine });
     while (playground.state().playedCommands.length < openingStepCount) playground.playNextStep();

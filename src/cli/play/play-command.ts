@@ -17,9 +17,9 @@ game as a scenario.
 
 Examples:
   paxos-tui play                 five friends, free play
-  paxos-tui play case-1          a value is chosen; what may others propose?
+  paxos-tui play case-1          a value is chosen; what may be proposed next?
   paxos-tui play case-2          the next quorum reports a value
-  paxos-tui play case-3          the next quorum has heard of no value
+  paxos-tui play case-3          the next quorum reports no value
   paxos-tui play case-1 --print  print all steps and their explanations
   paxos-tui play case-1 --as html --out case-1.html
   paxos-tui play --acceptors 3 --proposers 2
@@ -29,8 +29,8 @@ Examples:
   paxos-tui play mine.txt        or through your own, then continue freely
 
 Exit codes:
-  0 closed, or printed to the end   1 printed, and a property was violated
-  2 bad usage or input              130 closed with ctrl-c
+  0 you quit, or all steps were printed   1 the printed run violates a property
+  2 bad usage or input                    130 you quit with ctrl-c
 `;
 
 export function addPlayCommand(

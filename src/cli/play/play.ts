@@ -31,7 +31,7 @@ export async function playByHand(
 ): Promise<number> {
   const given = givenOptionNames(options);
   if (name !== null && given !== '') {
-    return exitWithUsageError(printable(`leave out ${given}: ${name} has its own friends`));
+    return exitWithUsageError(printable(`leave out ${given}: the scenario ${name} defines its own nodes`));
   }
   const hasTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env.TERM !== 'dumb';
   const prints = options.print === true || !hasTerminal;

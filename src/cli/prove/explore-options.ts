@@ -53,11 +53,11 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `--only ${only} needs --log: ${only} is a property of a log`;
   if (loss === true && duplicate === 'any')
-    return '--loss has no effect with --duplicate any: there, a message may already arrive often or never';
+    return '--loss has no effect with --duplicate any, which already covers lost messages';
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
     const seeGallery = `see paxos-tui gallery ${outside}`;
-    return `--quirk ${outside} cannot be explored: it is not a bug of proposers, acceptors or learners; ${seeGallery}`;
+    return `--quirk ${outside} cannot be explored: the bug is outside proposers, acceptors and learners; ${seeGallery}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
   return { type: 'decree', bounds: { ...counts, duplicates: duplicate, crashes: crash, loss: loss === true } };
@@ -68,10 +68,9 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return '--learners has no effect with --log: every replica learns';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `${name} has no effect with --log: there, a message may already arrive often or never`;
+    return `${name} has no effect with --log, which already covers lost and duplicated messages`;
   }
-  if (options.timers !== undefined)
-    return '--timers has no effect with --log: there, a message may already arrive often';
+  if (options.timers !== undefined) return '--timers has no effect with --log, which already covers resent messages';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],
@@ -86,8 +85,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'cannot be explored: it is not a bug of ballots, votes or decisions'
-      : 'breaks single decrees: leave out --log';
+      ? 'cannot be explored: explore --log covers only ballots, votes and decisions'
+      : 'does not affect replicated logs: leave out --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };

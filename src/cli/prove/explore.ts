@@ -40,7 +40,7 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
   const interruption = watchForInterruption();
   reportBugs({ quirks });
   const idle = subject.type === 'decree' ? quirks.find(isLogBug) : undefined;
-  if (idle !== undefined) printNotice(`${idle} is a bug of replicated logs: add --log to explore one`);
+  if (idle !== undefined) printNotice(`${idle} only affects replicated logs: add --log to explore it`);
   const coreUrl = new URL('./explore-core.cjs', import.meta.url);
   const progress = createExploreProgress(process.stderr, () => performance.now());
   const startMs = performance.now();
@@ -61,7 +61,8 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
     else printExploration(exploration, result, found, only ?? null, writtenTo);
     const rate = formatThousands(Math.round(result.states / seconds));
     const cost =
-      `${rate} states a second on ${formatQuantity(count, 'core')}, ` + `${formatMegabytes(result.bytes)} of states`;
+      `${rate} states per second on ${formatQuantity(count, 'core')}, ` +
+      `${formatMegabytes(result.bytes)} to store the states`;
     printNotice(`${formatThousands(result.transitions)} steps in ${seconds.toFixed(1)} s, ${cost}`);
   }
   if (result.end.state === 'stopped' && signal !== null) return reportInterruption(signal);

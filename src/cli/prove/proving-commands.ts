@@ -16,7 +16,7 @@ Also for this command:
   --set <key=value>  change a setting of the preset; may be repeated
   --json             print the trace as NDJSON, and the verdict on stderr; with
                      --seeds or --shrink: one object
-  --record <file>    write the trace there, for check, why and replay
+  --record <file>    save the trace for the commands check, why and replay
 
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict
@@ -39,24 +39,24 @@ Random faults (--seeds, --swarm) come in two phases. First, messages are lost
 (up to 30 %), duplicated (up to 50 %), delayed and reordered; links are cut,
 networks are partitioned; nodes are killed, crash at chosen points, restart,
 pause and lose their disks. Safety is checked after every step. Then the faults
-stop, a majority comes back, and the open decree must be decided within a minute
-of virtual time.
+stop, a majority of the nodes comes back, and the open decree must be decided
+within a minute of virtual time.
 
-A random walk (--strokes) has no clock and no network. It draws steps such as
-"elect r1 with the votes of r0 and r2", "propose" and "restart", so that several
-nodes may lead at once. At the end every message is delivered, and no node may
-have work left.
+A random walk (--strokes) has no clock and no network. It picks random steps
+such as "elect r1 with the votes of r0 and r2", "propose" and "restart", so
+several nodes may lead at once. At the end all messages are delivered, and every
+node must finish its pending work.
 
 Exit codes:
   0 every property and the expectation held   1 a property was violated
   2 bad usage or input                        3 the expectation failed
   4 the verdict is unknown                    70 two runs of one seed differ
-  129, 130, 143 ended by a signal             141 the reader exited
+  129, 130, 143 ended by a signal             141 the output pipe was closed
 `;
 
 const scenarioHelpText = `
 Also for this command:
-  --json  without a name: print the list as one object a line
+  --json  without a name: print the list as one object per line
 
 Examples:
   paxos-tui scenario                           list the scenarios by topic, each
@@ -65,20 +65,22 @@ Examples:
   paxos-tui scenario ./mine.txt --write        replay your own, and write the
                                                answers into it
 
-A scenario is a text of commands. Under each one stands ---- and its answer:
-what the cluster did. Lines with # are comments.
+A scenario is a text file of commands. Each command is followed by ---- and its
+answer, which says what the cluster did. Lines that begin with # are comments.
 
   cluster proposers=1 acceptors=3 learners=1 clients=1
   propose c5 value=x
   deliver c5->p0 request
   deliver all prepare
 
-FROM->TO and the first words name a message in flight; "all" takes every match.
+To select a message in flight, give FROM->TO and the first words of the message;
+"all" selects every message that matches.
+
 Other commands are drop, duplicate, inject, timer, crash, restart, pause,
 resume, hold-disk, sync, state, in-flight, timers, open-decree, election, and
 verdict, which checks the whole run. A cluster with quirk=NAME is broken on
-purpose, see paxos-tui gallery. An answer that differs is printed with its line;
---write replaces it, and fills in missing ones.
+purpose, see paxos-tui gallery. An answer that differs from the file is printed
+with its line number; --write updates such answers and adds missing ones.
 
 For a replicated log, \`lead\` elects a leader in one command, and \`quietly\`
 shortens an answer:
@@ -102,7 +104,7 @@ twice:
 docs/scenarios.md in the repository has every command.
 
 Exit codes:
-  0 every answer is as written   1 an answer differs
+  0 every answer matches the file   1 an answer differs
   2 bad usage or input
 `;
 
@@ -112,9 +114,9 @@ export function addSimCommand(program: Command, installation: Installation, setE
   program
     .command('sim')
     .description('simulate a preset: one seed message by message, or many seeds on all cores')
-    .argument('[preset]', "a preset's name, or a file, as for a live run; or a .js file with a protocol of yours")
-    .option('--seeds <range>', 'run many seeds, each with its own random faults, such as 1..10000', parseRange)
-    .option('--swarm', "with --seed: random faults instead of the preset's own (--seeds always has them)")
+    .argument('[preset]', "a preset's name or file, as for a live run; or a .js file with your own protocol")
+    .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
+    .option('--swarm', "with --seed: replace the preset's faults with random faults, as --seeds always does")
     .option('--strokes', 'random walk without a clock, for a log or a broadcast: several nodes may lead at once')
     .option('--small', 'use only a few members, commands and slots of a log, so that rare cases happen sooner')
     .option('--shrink', 'reduce a seed that violates a property to a scenario with as few commands as possible')
@@ -123,12 +125,12 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: run one of n seeds twice, and compare the traces; 0: no seed (default: 1)',
+      'with --seeds: run every n-th seed twice and compare the traces; 0 turns this off (default: 1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
     .option('--shard <k/n>', 'with --seeds: run the k-th of n parts, to share the seeds among n machines', parseShard)
-    .option('--report <file>', 'with --seeds: save the results there; the same command continues from them')
+    .option('--report <file>', 'with --seeds: save the results to this file; rerun the command to resume')
     .option('--merge <files...>', 'add up the results in the --report files of several machines')
     .addHelpText('after', simHelpText)
     .action(async (preset: string | undefined, own: SimOptions) => {
@@ -174,7 +176,7 @@ function parseRange(text: string): SeedRange {
 function parseShard(text: string): Shard {
   const [, part = '', parts = ''] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   if (Number(part) >= 1 && Number(part) <= Number(parts)) return { part: Number(part), parts: Number(parts) };
-  throw new InvalidArgumentError('expected a part such as 3/64');
+  throw new InvalidArgumentError('expected k/n, such as 3/64 for the third of 64 parts');
 }
 
 // The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
@@ -182,7 +184,7 @@ function parseShard(text: string): Shard {
 const galleryHelpText = `
 Also for this command:
   --headless  no dashboard: print the run and why a property is violated
-  --json      print the same, or the list, as JSON
+  --json      print the run, or the list of broken versions, as JSON
 
 Examples:
   paxos-tui gallery                  list the broken versions
@@ -193,8 +195,8 @@ Examples:
                                      find the bug with random faults
 
 Exit codes:
-  0 listed, or shown in the dashboard
-  1 printed: the bug violates a property, as expected
+  0 the list was printed, or the run was shown in the dashboard
+  1 the run was printed; it violates a property, as expected
   2 bad usage
 `;
 
@@ -225,21 +227,21 @@ Also for this command:
 This is a model checker for the code that the nodes run. It visits the states
 breadth first, so the run that it prints for a violation is a shortest one.
 
-Proposers, acceptors and learners are explored; the election is over, and each
-proposer has one request with its own value. Messages arrive in any order, or
-never, so every loss is covered. --loss adds losses as steps of their own: more
-states, the same verdict. A node that crashes restarts from its disk at once; it
-may also crash after its disk is synced and before it sends anything. States
-that differ only in the names of acceptors count once (symmetry reduction). Each
-proposer, round, learner, crash and duplicate multiplies the states, so you may
-want to set --states-max.
+The search covers proposers, acceptors and learners. It starts after the
+election, and each proposer has one request with its own value. Messages arrive
+in any order, or never, so every loss is covered. --loss makes each loss an
+explicit step, which adds states but gives the same verdict. A node that crashes
+restarts from its disk at once; it may also crash after its disk is synced and
+before it sends anything. States that differ only in the names of acceptors
+count once (symmetry reduction). Each proposer, round, learner, crash and
+duplicate multiplies the number of states, so you may want to set --states-max.
 
-With --log, the nodes are replicas of a log. As many as --proposers says may
-lead, each with one client. The messages of a candidate or leader may arrive at
-any time, once, repeatedly or never. Replies arrive together, from a quorum. A
-rejection arrives at once or never. A replica that asks for decisions
-(--catch-up) gets them at once. Not explored: heartbeats that carry no decision,
-reads, snapshots, membership changes, and how a cluster is bootstrapped.
+With --log, the nodes are replicas of a log. --proposers sets how many of them
+may lead, each with one client. A message from a candidate or leader may arrive
+at any time, and any number of times or never. The replies of a quorum arrive
+together. A rejection arrives immediately or never. A replica that asks for
+decisions (--catch-up) gets them immediately. Not explored: heartbeats that
+carry no decision, reads, snapshots, membership changes, and bootstrapping.
 
 Examples:
   paxos-tui explore --acceptors 3 --proposers 2 --rounds 1
@@ -272,23 +274,23 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option('--proposers <n>', 'proposers, each with its own value', wholeNumberParser(1, proposers), 2)
     .option('--learners <n>', 'learners (default: 0; proposers count the votes)', wholeNumberParser(0, learners))
-    .option('--rounds <n>', 'highest round of a ballot', wholeNumberParser(1, rounds), 1)
-    .option('--duplicate <n>', 'duplicated messages in one run, or "any" number (default: 0)', parseDuplicates)
-    .option('--crash <n>', 'crashes in one run', wholeNumberParser(0, crashes), 0)
+    .option('--rounds <n>', 'highest round number that a ballot may have', wholeNumberParser(1, rounds), 1)
+    .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
+    .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
     .option(
       '--timers <n>',
       'how many times each retransmission timer may fire (default: 0)',
       wholeNumberParser(0, timers),
     )
-    .option('--loss', 'also explore runs in which messages are lost')
-    .option('--slots <n>', 'with --log: slots that get a value (default: 1)', wholeNumberParser(1, slots))
+    .option('--loss', 'make each message loss an explicit step')
+    .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
       '--catch-up <n>',
       'with --log: how many times a replica may ask another one for decisions (default: 1)',
       wholeNumberParser(0, catchUps),
     )
     .addOption(
-      new Option('--only <property>', 'check this property alone').choices([
+      new Option('--only <property>', 'check only this property').choices([
         ...new Set([...decreePropertyNames, ...checkedLogProperties]),
       ]),
     )

@@ -34,7 +34,7 @@ async function playScenario(
 ): Promise<number> {
   const { file, isShipped } = await locateScenario(name, scenariosFolder);
   if (isShipped && options.write === true)
-    return exitWithUsageError(`--write needs a file of your own; ${name} comes with the program`);
+    return exitWithUsageError(`--write needs a file of your own; ${name} is a built-in scenario`);
   const read = await readScenarioText(file);
   if (!read.ok) {
     const unknown = read.isAbsent ? await unknownScenarioText(name, scenariosFolder) : null;
@@ -64,7 +64,7 @@ async function playScenario(
 function summaryOf(commands: number, unanswered: number, different: number): string {
   const all = formatQuantity(commands, 'command');
   if (different > 0) return `the answers of ${different} of ${all} differ from the file; --write updates the file`;
-  if (unanswered > 0) return `the file lacks the answers of ${unanswered} of ${all}; --write adds them`;
+  if (unanswered > 0) return `the file has no answer for ${unanswered} of ${all}; --write adds them`;
   return `${all}, every answer as expected`;
 }
 
@@ -79,7 +79,7 @@ function changesText(unanswered: number, different: number): string {
 
 function writeAnswers(file: string, before: string, after: string, what: string): number {
   if (before === after) {
-    printNotice(`${file}: every answer is right already`);
+    printNotice(`${file}: all answers are already up to date`);
     return exitCodes.success;
   }
   try {

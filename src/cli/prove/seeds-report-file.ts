@@ -157,7 +157,8 @@ const truncatedReportText = (file: string, text: string): string =>
   `${file}: ${text.trim() === '' ? 'the file is empty' : 'the end of the report is missing'}; ` +
   'copy the file again, or delete it and run its seeds again';
 
-const notAReportText = (file: string): string => `${file}: this is not a report of sim --seeds A..B --report FILE`;
+const notAReportText = (file: string): string =>
+  `${file}: this is not a report written by "sim --seeds A..B --report FILE"`;
 
 /** Reads the report of an earlier run of the same command. Returns null if there is no report yet. */
 export function readEarlierReport(file: string, empty: SeedsReportFile): ReadReportResult | null {
@@ -199,12 +200,11 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
  * If this many seeds have all missed a coverage goal, the summary says that the cluster might be unable to reach it.
  */
 const seedsForFullCoverage = 1_000;
-const unreachableGoalHint =
-  'perhaps this cluster cannot reach these goals: for example, a single proposer has no rival';
+const unreachableGoalHint = 'this cluster may be unable to reach them (for example, a duel needs two proposers)';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
-  if (seeds === 0) return [`${name}, seeds ${first} to ${last}: stopped before the first seed ended`];
+  if (seeds === 0) return [`${name}, seeds ${first} to ${last}: stopped before any seed had finished`];
   const isWhole = seeds === last - first + 1;
   const held = failed === 0 ? 'every property held' : `${formatThousands(failed)} FAILED`;
   const of = isWhole ? '' : ` of ${formatThousands(last - first + 1)}`;
@@ -216,7 +216,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
       unseen.length === 0 ? '' : `; missing: ${unseen.join(', ')}`
     }`,
-    ...(isTame ? [`${formatThousands(seeds)} seeds did not test the missing goals; ${unreachableGoalHint}`] : []),
+    ...(isTame ? [`none of ${formatThousands(seeds)} seeds reached these goals; ${unreachableGoalHint}`] : []),
   ];
 }
 

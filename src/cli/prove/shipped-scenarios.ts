@@ -112,7 +112,7 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
     if (decoded === null) return { ok: false, isAbsent: false, reason: 'expected a text file, found binary data' };
     const guessed = decoded.windows1252Lines.find((line) => !line.startsWith('#'));
     if (guessed === undefined) return { ok: true, text: decoded.text };
-    const reason = `is not UTF-8, see ${quote(guessed.trim())}; save the file as UTF-8`;
+    const reason = `invalid UTF-8 in the line ${quote(guessed.trim())}; save the file as UTF-8`;
     return { ok: false, isAbsent: false, reason };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -31,7 +31,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(
-      `seed ${seed} cannot be shrunk: a scenario that delivers the same messages does not violate ${outcome.property}`,
+      `seed ${seed} cannot be shrunk: replaying its messages as a scenario does not violate ${outcome.property}`,
     );
     return exitCodes.propertyViolated;
   }

@@ -56,7 +56,7 @@ async function mergeReportFiles(
   options: SimCommandOptions,
 ): Promise<number> {
   if (preset !== undefined)
-    return exitWithUsageError(`--merge takes only the files of --report, not the preset ${preset}`);
+    return exitWithUsageError(`--merge takes only report files; leave out the preset ${preset}`);
   if (options.seeds !== undefined) return exitWithUsageError('give --merge or --seeds, not both');
   const problem = whyNotWritable('--report', options.report);
   if (problem !== null) return exitWithUsageError(problem);
@@ -86,7 +86,9 @@ async function loadSimulatedPreset(
     return { ok: false, reason: `${nameOrPath}: ${reason}, so there is nothing to test; ${advice}` };
   }
   if (suggestedOverride === null) return loaded;
-  printNotice(`${nameOrPath}: its clients wait for a user, so we added --set ${shellQuoted([suggestedOverride])}`);
+  printNotice(
+    `${nameOrPath}: its clients only send what a user types; adding --set ${shellQuoted([suggestedOverride])}`,
+  );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }
 
@@ -158,7 +160,7 @@ function optionsProblem(options: SimCommandOptions): string | null {
   if (seed !== undefined) return 'give --seed or --seeds, not both';
   if (record !== undefined) return '--record needs one seed: use --seed instead of --seeds';
   if (shard !== undefined && shard.parts > seeds.last - seeds.first + 1) {
-    return `--shard ${shard.part}/${shard.parts}: there are fewer seeds than parts`;
+    return `--shard ${shard.part}/${shard.parts}: cannot split the seeds into more parts than there are seeds`;
   }
   return whyNotWritable('--report', report);
 }
@@ -187,7 +189,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   if (mode === 'plain' && operations > operationsMax) {
     const [most, found] = [formatThousands(operationsMax), formatThousands(operations)];
     return exitWithUsageError(
-      `${preset.name}: a simulation takes at most ${most} operations, found ${found}; reduce the load of the clients`,
+      `${preset.name}: too many operations to simulate (${found}, the limit is ${most}); reduce the clients' load`,
     );
   }
   const recording: TraceRecord[] = [];

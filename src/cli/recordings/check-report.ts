@@ -123,31 +123,32 @@ function propertyFindingLines(
   const name = property.padEnd(width);
   if (state === 'holds') return [`holds     ${name}  ${text}`];
   if (state === 'unknown') return [`unknown   ${name}  ${text}`];
-  if (state === 'not checked') return [`unchecked ${name}  needs another trace level or app: ${text}`];
+  if (state === 'not checked') return [`unchecked ${name}  needs a more detailed trace or another app: ${text}`];
   return violations.flatMap((violation) => [`VIOLATED  ${name}  ${violation.text}`, ...evidenceLines(violation)]);
 }
 
 function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFinding): readonly string[] {
   const rest = skipped === 0 ? '' : `; skipped ${formatQuantity(skipped, 'step')}, since earlier records are missing`;
   if (difference === null) {
-    return [`replay: this program repeated ${formatQuantity(steps, 'step')} with the same effects${rest}`];
+    return [`replay: this version repeated ${formatQuantity(steps, 'step')} with the same effects${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   return [
-    `replay: this program takes other steps from record ${sequence} of ${node} (incarnation ${incarnation}) on, ` +
+    `replay: first differs from the recording at record ${sequence} of ${node} (incarnation ${incarnation}), ` +
       `at ${(atMs / 1000).toFixed(3)} s: ${isSame ? coreMismatchText : 'another version wrote the recording'}`,
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? ['rejects this input as impossible']).map((line) => `  + ${line}`),
   ];
 }
 
-const coreMismatchText = 'this version wrote the recording, so somebody has edited it, or the run cannot be repeated';
+const coreMismatchText =
+  'this same version wrote the recording, so either it was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);
 
 function decidedValuesText({ decided, properties, trace }: CheckReport): string {
-  if (trace !== 'steps') return `decisions are not recorded at trace level ${trace}`;
+  if (trace !== 'steps') return `decided values are not listed: the run was recorded with trace=${trace}`;
   if (decided.length === 0) return 'nothing was decided';
   const isOfLog = properties.some(({ property }) => property === 'total-order');
   const words = (value: string): string => (isOfLog ? batchWords(value) : value);
@@ -160,11 +161,13 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {
   if (state !== 'violated' && hasReplayMismatch(core)) {
-    return 'the recording proves nothing: with the same inputs, this version takes other steps';
+    return 'the recording cannot be trusted: replaying its inputs gives different steps';
   }
   if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
   if (state === 'violated') return `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`;
-  return state === 'holds' ? 'safety holds: no property was violated' : 'safety is unknown: no violation was seen';
+  return state === 'holds'
+    ? 'safety holds: no property was violated'
+    : 'safety is unknown: no violation was found, but the check is incomplete';
 }
 
 /**

@@ -39,7 +39,7 @@ export function runPageText(
   if (shown.length > pageRecordsMax) {
     // Suggests a window slightly below the limit, since some of its records may come later in the recording.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
-    const reason = `a page takes at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
+    const reason = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;
     return { ok: false, isTooLarge: true, reason: `${reason}; choose a part of the run, for example with ${window}` };
   }

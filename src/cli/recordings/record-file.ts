@@ -26,8 +26,8 @@ export function whyNotWritable(option: string, file: string | undefined): string
   try {
     accessSync(folder, constants.W_OK);
     if (fileStats !== undefined) accessSync(file, constants.W_OK);
-  } catch {
-    return `${option} ${file}: permission denied`; // The checks above have ruled out other causes.
+  } catch (error) {
+    return `${option} ${file}: ${errorReason(error)}`;
   }
   return null;
 }

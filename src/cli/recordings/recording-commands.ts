@@ -8,7 +8,7 @@ import { parseAcceptors, wholeNumberParser } from '../option-parsers.js';
 import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 
-const recordingArgument = 'a recording, even if its end is missing';
+const recordingArgument = 'a recording (may be truncated)';
 
 const replayHelpText = `
 Also for this command:
@@ -33,23 +33,23 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
-With --course, any program may have written the files. First come the three
-checks of the course: all learners have the same file, it contains only proposed
-values, and it contains all of them. Then two of our own: each value is learned
-exactly as often as it was proposed, and no file is torn. If too few acceptors
-ran for a quorum, nothing may be learned, so check 3 must fail.
+--course checks the output files of any implementation. The course has three
+checks: (1) all learners wrote the same file, (2) it contains only proposed
+values, and (3) it contains all of them. paxos-tui adds two: each value is
+learned exactly as often as it was proposed, and no file ends in mid-line.
+Without a quorum of acceptors nothing may be learned, so check 3 must then fail.
 
 Exit codes:
   0 every property holds   1 a property is violated, or a check failed
   2 bad usage or input     4 unknown: records are missing
-  5 the recording was not written by the version that it names: given the same
-    inputs, this very version does something else
+  5 the recording says that this version wrote it, but replaying its inputs
+    gives different steps
 `;
 
 const whyHelpText = `
 Also for this command:
-  --json  print one object: the certificates, the violations, and why a decree
-          is undecided
+  --json  print one object: the proof of each decision, the violations, and why
+          a decree is undecided
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
@@ -58,24 +58,25 @@ Examples:
 
 Exit codes:
   0 decided, or undecided as expected   1 a property is violated
-  2 bad usage or input                  3 undecided, though a decision was
-  4 unknown: records are missing          expected
+  2 bad usage or input                  3 an expected decision was not reached
+  4 unknown: records are missing
 `;
 
 const exportHelpText = `
 Also for this command:
-  --log-level debug  --as text: draw acknowledgements, heartbeats and resends
+  --log-level debug  with --as text: also draw acknowledgements, heartbeats and
+                     resent messages
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
   paxos-tui export run3.ndjson --as text
   paxos-tui export run3.ndjson --as html --out run3.html
-                                open it in a browser, and ask what if
+                                a web page for trying out what-if changes
   paxos-tui export run3.ndjson --as svg --out run3.svg
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
 
 Exit codes:
-  0 drawn   2 bad usage or input
+  0 the diagram was written   2 bad usage or input
 `;
 
 type CheckOptions = CheckCourseOptions & { readonly junit?: true };
@@ -97,10 +98,10 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description("check the safety properties on a recording, or the course's rules on its files")
+    .description("check a recording for safety violations, or learners' output against the course's rules")
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
-    .option('--course <file...>', 'check what the learners wrote: one file for each learner, one value a line')
+    .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
@@ -131,7 +132,7 @@ export function addRecordingCommands(
     .option('--node <label...>', 'draw only these nodes and their messages to each other, such as p0 a3 a4')
     .option(
       '--width <columns>',
-      '--as text: width, from 60 columns (default: that of the terminal, or 120)',
+      'with --as text: width in columns, at least 60 (default: terminal width, or 120)',
       wholeNumberParser(60, 9_999),
     )
     .option('--out <file>', 'write the diagram to this file (default: standard output)')
@@ -149,7 +150,8 @@ async function runCheck(
   options: RunOptions,
 ): Promise<number> {
   if (Object.keys(course).length === 0) {
-    if (file === undefined) return exitWithUsageError('name a recording, or files with --course and --proposed');
+    if (file === undefined)
+      return exitWithUsageError('nothing to check: give a recording, or use --course and --proposed');
     const { checkRecording } = await import('./check.js');
     return checkRecording(file, { ...options, ...(junit === true ? { junit } : {}) });
   }

@@ -9,9 +9,9 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 
 const helpText = `
-Without an argument, the dashboard opens on your running cluster, or lists them
-if there are several. With the address that another dashboard shows, it opens on
-that cluster.
+Without an argument, the dashboard connects to your running cluster; if you have
+several, they are listed. To connect to a specific cluster, give the address
+that its dashboard shows.
 
 With --config it shows nodes that were started by hand with the same file:
 replicas and their clients, or the roles of a paxos.conf. They find the
@@ -20,8 +20,8 @@ running when you close it. With --key it also shows nodes on other hosts, which
 connect to it over TCP.
 
 Also for this command:
-  --app <app>  with --config: app of the replicas (default: the app of the
-               replicas on this host; if there are none, chat)
+  --app <app>  with --config: the app that the replicas run (default: detected
+               from the replicas on this host, or chat if none is running)
 
 Examples:
   paxos-tui attach
@@ -50,18 +50,18 @@ export function addAttachCommand(
   program
     .command('attach')
     .description('open a dashboard on a running cluster, or on nodes started by hand')
-    .argument('[url]', 'address of the cluster: its dashboard shows it with the key i (default: your own cluster)')
+    .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your own cluster)')
     .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
     .option('--key <file>', 'key of the cluster, if its replicas run on several hosts')
     .option('--port <number>', 'TCP port for nodes on other hosts (default: a free one)', wholeNumberParser(1, 65_535))
     .option(
       '--f <number>',
-      'number f of failures that the cluster tolerates, the same as for its replicas',
+      'number of failures that the cluster tolerates; must match --f of the replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--acceptors <number>',
-      'with a paxos.conf: number of acceptors, the same as for the processes of the cluster',
+      'with a paxos.conf: number of acceptors; must match --acceptors of the nodes',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

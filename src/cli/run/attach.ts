@@ -17,7 +17,7 @@ import { type SessionWatch, type WatchContext, watchSession } from './watch.js';
 export async function attachToOwnCluster(options: RunOptions, installation: Installation): Promise<number> {
   const clusters = await findRunningClusters();
   const [only] = clusters;
-  if (only === undefined) return exitWithUsageError('you have no running cluster; paxos-tui PRESET starts one');
+  if (only === undefined) return exitWithUsageError('you have no running cluster; start one with paxos-tui PRESET');
   if (clusters.length === 1) return attachToUrl(only.url, options, installation);
   if (isHeadless(options)) {
     return exitWithUsageError(

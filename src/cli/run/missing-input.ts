@@ -23,7 +23,7 @@ function missingProposedValue({ clients, expect }: Preset): MissingWorkload | nu
   const suggestedOverride = 'clients.0.value=55';
   const advice = `add one with --set ${suggestedOverride}`;
   return clients.length === 0
-    ? { reason: 'it has no clients', advice, suggestedOverride: null }
+    ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
     : { reason: 'its clients propose nothing until you type a value in the dashboard', advice, suggestedOverride };
 }
 
@@ -31,7 +31,7 @@ function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | 
   const isSubmitted = clients.some(({ values }) => values !== undefined && values.given.length + values.count > 0);
   if (isSubmitted || expect.outcome === 'undecided') return null;
   const reason = 'its clients propose nothing until you type a value in the dashboard';
-  return { reason, advice: 'add some with --set values=100', suggestedOverride: 'values=100' };
+  return { reason, advice: 'add values with --set values=100', suggestedOverride: 'values=100' };
 }
 
 const exampleCommands: { readonly [app in AppName]: string } = {
@@ -44,13 +44,13 @@ const exampleCommands: { readonly [app in AppName]: string } = {
 
 function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWorkload | null {
   if (clients.some(({ workload }) => workload?.type === 'load' && workload.operations === null)) {
-    const advice = "limit it, for example with --set 'clients=[{load: {operations: 1000}}]'";
-    return { reason: 'the load of a client never ends', advice, suggestedOverride: null };
+    const advice = "set a limit, for example with --set 'clients=[{load: {operations: 1000}}]'";
+    return { reason: 'one of its clients sends requests forever', advice, suggestedOverride: null };
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
   const advice = `add one with --set '${suggestedOverride}'`;
   return clients.length === 0
-    ? { reason: 'it has no clients', advice, suggestedOverride: null }
+    ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
     : { reason: 'its clients send nothing until you type a command in the dashboard', advice, suggestedOverride };
 }

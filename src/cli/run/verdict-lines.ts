@@ -32,7 +32,9 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
   const unchecked =
-    notChecked.length === 0 ? [] : [`not checked at this trace level or with this app: ${notChecked.join(', ')}`];
+    notChecked.length === 0
+      ? []
+      : [`not checked (needs a more detailed trace or another app): ${notChecked.join(', ')}`];
   const reason = result.stuck === null ? [] : [`why: ${result.stuck}`];
   printLines(
     [
@@ -53,7 +55,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   );
 }
 
-export const nothingCheckedText = 'safety was not checked: this trace holds only counters';
+export const nothingCheckedText = 'safety was not checked: only counters were recorded, not events';
 
 /**
  * Formats a check in the words of the course's own script, which knows only OK and Failed. An undecided check is shown
@@ -64,7 +66,7 @@ function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
 }
 
 function expectationText({ state, text }: RunResult['expectation']): string {
-  if (state === 'unknown') return `the expectation is unknown: ${text}`;
+  if (state === 'unknown') return `the expectation could not be checked: ${text}`;
   return `the expectation ${state === 'held' ? 'held' : 'does not hold'}: ${text}`;
 }
 
