@@ -128,7 +128,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork} ${whenText}` };
   if (unfinishedWork === null) return { state: 'held', text: `${finishedWork} ${whenText}` };
-  return { state: 'held', text: 'nothing had to be decided: too few nodes were left, or no client had a value' };
+  return { state: 'held', text: 'no decision was required: too few nodes were left, or no client had a value' };
 }
 
 /** Runs a random walk with the full checker, which also reports what follows from the first violation. */
@@ -182,8 +182,8 @@ const emptyVerdict: Verdict = {
 
 function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): ExpectationState {
   const after = `after ${stepDescriptions.length} steps`;
-  if (pendingWork !== null) return { state: 'failed', text: `${after} and healing, ${pendingWork}` };
-  return { state: 'held', text: `${after} and healing, no node had work left` };
+  if (pendingWork !== null) return { state: 'failed', text: `${after} and time to recover, ${pendingWork}` };
+  return { state: 'held', text: `${after} and time to recover, no node had work left` };
 }
 
 /**

@@ -36,7 +36,7 @@ test('a wrong rule is shown by the shortest scenario, which replays as written',
   const words = ['explore', '--quirk', 'forgets-promise', '--crash', '1', '--cores', '2'];
   const { code, stdout } = await run(...words, '--out', file);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^promise-monotone is VIOLATED: a\d forgot in a restart that it promised \d\.p\d\n/);
+  expect(stdout).toMatch(/^promise-monotone is VIOLATED: a\d restarted and forgot it had promised \d\.p\d\n/);
   expect(stdout).toContain('the shortest run to this violation has 3 steps');
   expect(stdout).toMatch(/^the checker agrees: promise-monotone is violated: /m);
   expect(stdout).toContain(`see it: paxos-tui scenario ${file}\n`);

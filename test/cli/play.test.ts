@@ -57,7 +57,7 @@ describe('the walk through a scenario is printed', () => {
     const { code, stdout } = await runHere('play', file('forged.txt', `${forged.join('\n\n')}\n`));
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /Safety is unknown: learned-means-chosen: .* may be the work of a hand: messages are in play that no node sent\.\n$/,
+      /Safety is unknown: learned-means-chosen: .* possibly because of injected messages that no node sent\.\n$/,
     );
   });
 });

@@ -104,7 +104,7 @@ test('a node that sends to itself for ever does not stop the time', () => {
 test.each([
   [() => [{ sent: 1 }], 'message() threw an error: expected an effect'],
   [() => [{ send: 1, to: 9 }], 'message() threw an error: to: there is no node 9'],
-  [() => 5, 'message() returned no list of effects'],
+  [() => 5, 'message() must return an array of effects'],
   [() => JSON.parse('{'), 'message() threw an error: '],
 ])('a mistake in %s is reported', (message, sentence) => {
   const node = { start: () => [{ send: 'hello', to: 0 }], message };
@@ -113,7 +113,7 @@ test.each([
 });
 
 test.each([
-  [{ protocol: {} }, 'protocol: expected a protocol: nodes, and the function create(id, nodes, disk)'],
+  [{ protocol: {} }, 'protocol: expected a protocol with "nodes" and the function create(id, nodes, disk)'],
   [{ protocol: { ...voting(2), nodes: 0 } }, 'protocol: nodes: expected a whole number from 1 to 64, found 0'],
   [{ protocol: 'none.js' }, 'none.js: there is no such file'],
   [{ protocol: voting(2), faults: [{ at: '1s', kill: 'x' }] }, 'faults[0].kill: expected a node'],

@@ -52,7 +52,7 @@ test('one that reads the clock is caught, in processes and on all cores', async 
 test.each([
   ['./none.js', '--app ./none.js: there is no such file'],
   ['counter', '--app counter: expected one of kv, chat, bank, register, or a file such as ./counter.js'],
-  [writeModule('empty.mjs', ''), 'expected a state machine: the functions create() and apply(state, command)'],
+  [writeModule('empty.mjs', ''), 'expected a state machine with the functions create() and apply(state, command)'],
 ])('--app %s is refused', async (app, sentence) => {
   const { code, stderr } = await run('replicas', '--headless', '--app', app);
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(sentence) });

@@ -51,10 +51,13 @@ test('single decrees have no app', () => {
 });
 
 test.each([
-  [{}, 'app: expected a state machine: the functions create() and apply(state, command)'],
+  [{}, 'app: expected a state machine with the functions create() and apply(state, command)'],
   [{ ...counter, snapshot: String }, 'app: expected both snapshot(state) and restore(text), or neither'],
-  [{ ...counter, create: () => new Map() }, 'app: the state is no plain data: write snapshot and restore'],
-  [{ ...counter, snapshot: () => '{}', restore: () => ({ count: 5 }), commands: 7 }, 'app: commands: expected a list'],
+  [{ ...counter, create: () => new Map() }, 'app: the state is not plain data: define snapshot() and restore()'],
+  [
+    { ...counter, snapshot: () => '{}', restore: () => ({ count: 5 }), commands: 7 },
+    'app: commands: expected an array',
+  ],
   ['none.js', 'none.js: there is no such file'],
 ])('%o is refused', (app, sentence) => {
   expect(() => simulate({ app: app as StateMachine })).toThrow(sentence);

@@ -30,7 +30,7 @@ test('with one acceptor of three nothing is asked for, and nothing is decided', 
     onRecord: () => {},
   });
   expect({ outcome, decrees }).toEqual({
-    outcome: { state: 'held', text: 'nothing had to be decided: too few nodes were left, or no client had a value' },
+    outcome: { state: 'held', text: 'no decision was required: too few nodes were left, or no client had a value' },
     decrees: 0,
   });
   expect(verdict.state).toBe('holds');

@@ -103,8 +103,8 @@ export function dumpProposerState({ configuration, leadership, leaderBallot, hig
 
 export function pendingWorkOfClient({ inFlight, waitingValues, waitingHead }: BroadcastClient): readonly string[] {
   return trueSentences([
-    [inFlight.length > 0, `${inFlight.length} messages are not acknowledged`],
-    [waitingValues.length > waitingHead, `${waitingValues.length - waitingHead} values are not submitted`],
+    [inFlight.length > 0, `${inFlight.length} of its messages have not been acknowledged`],
+    [waitingValues.length > waitingHead, `${waitingValues.length - waitingHead} values have not been submitted yet`],
   ]);
 }
 
@@ -119,14 +119,14 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [inFlight.size > 0, `${inFlight.size} slots are in flight`],
     [
       nextSlot !== decidedBelow,
-      `it proposed in the slots below ${nextSlot}, and those below ${decidedBelow} are decided`,
+      `it proposed in the slots below ${nextSlot}, but only those below ${decidedBelow} are decided`,
     ],
-    [decidedAbove.size > 0, `${decidedAbove.size} slots are decided above one that is not`],
-    [proposalsToAdopt.size > 0, `${proposalsToAdopt.size} reported slots are not proposed`],
-    [queue.valueCount !== 0, `${queue.valueCount} values wait`],
-    [queue.characterCount !== 0, `${queue.characterCount} characters of values wait`],
-    [queue.texts.length > queue.textsHead, `${queue.texts.length - queue.textsHead} texts of values wait`],
-    [open.length > 0, `${open.length} sessions have values that were taken and not decided`],
+    [decidedAbove.size > 0, `${decidedAbove.size} decided slots come after an undecided slot`],
+    [proposalsToAdopt.size > 0, `it has yet to propose ${proposalsToAdopt.size} slots reported in promises`],
+    [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
+    [queue.characterCount !== 0, `${queue.characterCount} characters of values are still queued`],
+    [queue.texts.length > queue.textsHead, `${queue.texts.length - queue.textsHead} submit messages are still queued`],
+    [open.length > 0, `${open.length} client sessions have submitted values that are not decided yet`],
   ]);
 }
 
@@ -138,11 +138,11 @@ export function pendingWorkOfAcceptor({
   return trueSentences([
     [
       decidedBelow < leaderDecidedBelow.decided,
-      `it knows the slots below ${decidedBelow}, and those below ${leaderDecidedBelow.decided} are decided`,
+      `the slots below ${leaderDecidedBelow.decided} are decided, but it knows only those below ${decidedBelow}`,
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it knows the slots below ${decidedBelow} and wrote down those below ${persistedDecidedBelow}`,
+      `it knows that the slots below ${decidedBelow} are decided, but its disk says below ${persistedDecidedBelow}`,
     ],
   ]);
 }
@@ -152,8 +152,8 @@ export function pendingWorkOfLearner({ appliedBelow, decidedElsewhereBelow, slot
   return trueSentences([
     [
       appliedBelow < decidedElsewhereBelow,
-      `it told the slots below ${appliedBelow}, and those below ${decidedElsewhereBelow} are decided`,
+      `the slots below ${decidedElsewhereBelow} are decided, but it printed only those below ${appliedBelow}`,
     ],
-    [early > 0, `it knows ${early} slots above one that it misses`],
+    [early > 0, `${early} decided slots are waiting for an earlier, missing slot`],
   ]);
 }

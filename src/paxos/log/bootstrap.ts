@@ -405,8 +405,8 @@ export function mayAcceptJoinReply(
     return true;
   if (sameLogByDisk.has(disk)) return false;
   sameLogByDisk.set(disk, null);
-  const remedy = 'start a member; to begin a new log, stop all replicas first';
-  ignoreMessage(effects, self, `replica ${from} has no vote, so it cannot let this one join: ${remedy}`);
+  const remedy = 'start a member, or stop all replicas to begin a new log';
+  ignoreMessage(effects, self, `replica ${from} is not a member, so it cannot admit this replica: ${remedy}`);
   return false;
 }
 

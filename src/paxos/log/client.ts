@@ -172,7 +172,7 @@ function addUserRequest(client: LogClient, text: string, replica: NodeId | null)
   const refusal = (reason: string): Effect[] => [{ type: 'ignored', from: client.options.self, reason }];
   if (operation === '') return refusal('an operation has at least one character');
   if (operation.length > operationLengthMax) {
-    return refusal(`an operation has at most ${operationLengthMax} characters, this one has ${operation.length}`);
+    return refusal(`the operation is too long: ${operation.length} characters, but the limit is ${operationLengthMax}`);
   }
   if (client.hasSessionEnded) return refusal('this session has ended; restart the client');
   const unknownNode = unknownNodeToAdd(operation, client.options.replicas);
@@ -286,13 +286,10 @@ export function pendingWorkOfClient({
 }: LogClient): readonly string[] {
   const { unansweredCount, answeredUpTo, nextSequence } = outstanding;
   return trueSentences([
-    [unansweredCount !== 0, `${unansweredCount} operations are not answered`],
-    [
-      answeredUpTo + 1 !== nextSequence,
-      `the operations from ${answeredUpTo + 1} to ${nextSequence - 1} are not answered`,
-    ],
-    [pendingRequests.length > 0, `${pendingRequests.length} operations have not begun`],
-    [unansweredLoadOperations !== 0, `${unansweredLoadOperations} operations of the load are under way`],
+    [unansweredCount !== 0, `${unansweredCount} operations have no answer yet`],
+    [answeredUpTo + 1 !== nextSequence, `operations ${answeredUpTo + 1} to ${nextSequence - 1} have no answer yet`],
+    [pendingRequests.length > 0, `${pendingRequests.length} operations have not been sent yet`],
+    [unansweredLoadOperations !== 0, `${unansweredLoadOperations} operations of the workload are pending`],
   ]);
 }
 

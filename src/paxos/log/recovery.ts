@@ -125,23 +125,26 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
   const { leader, learner, snapshots, leadership, membership } = replica;
   const { appliedBelow, peersDecidedBelow, decided } = learner;
   return trueSentences([
-    [membership === null, 'it knows no members'],
+    [membership === null, 'it does not know who the members are'],
     [
       appliedBelow < peersDecidedBelow,
-      `it applied the slots below ${appliedBelow}, and those below ${peersDecidedBelow} are decided`,
+      `the slots below ${peersDecidedBelow} are decided, but it applied only those below ${appliedBelow}`,
     ],
-    [decided.has(appliedBelow), `it does not apply slot ${appliedBelow}, which it knows`],
-    [snapshots.snapshotFetch !== null, 'a snapshot is on its way'],
-    [leadership.preVote?.isAwaitingReplies === true, 'it asks whether others hear a leader'],
+    [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not applied it`],
+    [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],
+    [leadership.preVote?.isAwaitingReplies === true, 'it is waiting for replies to its pre-vote'],
     ...(leader === null
       ? []
       : ([
           [leader.commanders.size > 0, `${leader.commanders.size} slots are in flight`],
-          [leader.pendingChange !== null, 'a change of the members waits'],
-          [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads wait`],
-          [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands wait`],
-          [leader.queue.characterCount !== 0, `${leader.queue.characterCount} characters of commands wait`],
-          [leader.queue.commandTexts.length > 0, `${leader.queue.commandTexts.length} texts of commands wait`],
+          [leader.pendingChange !== null, 'a membership change is pending'],
+          [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads are pending`],
+          [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
+          [leader.queue.characterCount !== 0, `${leader.queue.characterCount} characters of commands are still queued`],
+          [
+            leader.queue.commandTexts.length > 0,
+            `${leader.queue.commandTexts.length} client requests are still queued`,
+          ],
         ] as const)),
   ]);
 }

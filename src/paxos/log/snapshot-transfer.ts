@@ -224,7 +224,7 @@ function finishFetch({ from, slot, digest, partCount, receivedParts }: SnapshotF
   for (let part = 0; part < partCount; part++) ordered.push(receivedParts.get(part) ?? '');
   const text = ordered.join('');
   if (digestOfText(text) === digest) return { fetch: null, effects: [], text };
-  const reason = `a snapshot below slot ${slot} that does not match its digest`;
+  const reason = `the snapshot of the slots below ${slot} does not match its digest`;
   return { fetch: null, effects: [{ type: 'ignored', from, reason }], text: null };
 }
 

@@ -365,6 +365,6 @@ export function matchesStateHashes(replica: Replica, slot: Slot, own: number, ef
   const against = others.filter(([, history]) => history !== own).map(([node]) => node);
   if (against.length <= others.length - against.length + 1) return true;
   const nodes = against.sort((a, b) => a - b).join(', ');
-  stopReplica(replica, `below slot ${slot} replicas ${nodes} applied other values than this one`, effects);
+  stopReplica(replica, `its log differs from that of replicas ${nodes} before slot ${slot}`, effects);
   return false;
 }

@@ -501,7 +501,7 @@ export function recordDecision(
   learner.endSlot = maxSlot(learner.endSlot, slotPlus(slot, 1));
   const known = learner.decided.get(slot);
   if (known !== undefined && known.value !== proposal.value) {
-    const reason = `a decision for slot ${slot} that contradicts the known one`;
+    const reason = `a new decision for slot ${slot} contradicts the earlier decision`;
     if (counted) stopReplica(replica, reason, effects);
     else ignoreMessage(effects, replica.self, reason);
   }

@@ -30,8 +30,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'forgets-accepted': describeBug(
     'accept-respects-promise',
-    'An acceptor does not store what it accepted, so after a restart nobody may know a chosen value.',
-    'ScyllaDB kept the Paxos state of a row for a limited time, and with it what was accepted (issue 6149, 2020).',
+    'An acceptor does not store what it accepted, so a chosen value can be lost in a restart.',
+    'ScyllaDB let the Paxos state of a row expire, including the accepted value (issue 6149, 2020).',
   ),
   'accepts-below-promise': describeBug(
     'accept-respects-promise',
@@ -43,8 +43,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'Accepting does not raise the promise, so an older proposal still replaces the one that was accepted.',
-    'ScyllaDB had it in its lightweight transactions: a node accepted without regard to what it had accepted before ' +
+    'An acceptor does not raise its promise when it accepts, so an older proposal can overwrite the accepted one.',
+    'ScyllaDB had this bug in its lightweight transactions: a node accepted a proposal regardless of earlier ones ' +
       '(issue 6139, 2020).',
   ),
   'promise-omits-accepted': describeBug(
@@ -54,19 +54,19 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'keeps-first-accepted': describeBug(
     'safe-at',
-    'An acceptor remembers and reports the first proposal that it accepted, not the highest.',
+    'An acceptor remembers and reports the first proposal that it accepted instead of the highest.',
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor reports its value with the ballot that it promised last, so an old value may replace a chosen one.',
+    'An acceptor reports its value with the promised ballot instead of the accepted one, so an old value may win.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
-    'An acceptor rejects an accept but answers with a vote, so a proposer counts a quorum that does not exist.',
+    'An acceptor replies "accepted" to a proposal that it rejected, so a proposer counts a quorum that does not exist.',
   ),
   'ballots-without-node': describeBug(
     'promise-monotone',
-    'Acceptors compare only rounds, so two proposers can share a ballot and neither stops the other.',
+    'Acceptors compare ballots by round only, so two proposers in the same round do not pre-empt each other.',
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
@@ -75,11 +75,11 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'A node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes it, and lets such a replica watch for a while without a vote.',
+    'Paxos Made Live (2007), section 5.1, describes this problem: such a replica must not vote for a while.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
-    'Each node is content with half of the acceptors, but two halves need not overlap.',
+    'Nodes treat half of the acceptors as a quorum instead of a majority, so two quorums may not overlap.',
   ),
   'small-phase-1-quorum': describeBug(
     'safe-at',
@@ -87,11 +87,11 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'One vote too few counts as a quorum, so the next proposer may reach none of the voters.',
+    'The phase-2 quorum is one vote too small, so the next proposer may miss every acceptor that voted.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
-    'A proposer begins with phase 2: it asks nobody what may have been chosen before.',
+    'A proposer skips phase 1, so it never finds out whether a value may already be chosen.',
   ),
   'proposes-again-unprepared': describeBug(
     'safe-at',
@@ -99,32 +99,32 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'proposes-own-value': describeBug(
     'safe-at',
-    'A proposer proposes the value of its client, whatever the promises report.',
+    'A proposer proposes the value of its own client, even if a promise reports an accepted value.',
   ),
   'adopts-first-report': describeBug(
     'safe-at',
-    'A proposer adopts the report that arrives first instead of the one with the highest ballot.',
+    'A proposer adopts the first value reported in a promise instead of the value with the highest ballot.',
   ),
   'adopts-lowest-report': describeBug(
     'safe-at',
-    'A proposer adopts the report with the lowest ballot instead of the highest.',
+    'A proposer adopts the accepted value with the lowest ballot instead of the highest.',
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A proposer compares the ballots of reports by node first and by round ' +
-      'second, so an old one may outrank a new one.',
+    'A proposer compares the ballots of accepted values by node first instead of by ' +
+      'round, so an old value may outrank a newer one.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
-    'A proposer treats a value that one acceptor has accepted as decided.',
+    'A proposer treats a value as decided even if only one acceptor has accepted it.',
   ),
   'counts-late-promises': describeBug(
     'safe-at',
-    'A proposer counts promises for its older ballot, which say nothing about the new one.',
+    'A proposer counts late promises for its earlier ballot as promises for its new ballot.',
   ),
   'counts-promises-by-message': describeBug(
     'safe-at',
-    'A proposer counts promises, not acceptors, so one that arrives twice is a quorum.',
+    'A proposer counts promises instead of acceptors, so a duplicated promise can complete a quorum.',
   ),
   'takes-rejection-for-promise': describeBug(
     'safe-at',
@@ -136,16 +136,16 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'keeps-old-votes': describeBug(
     'chosen-means-quorum',
-    'A proposer keeps the votes for its last ballot when it begins the next, and counts them together.',
+    'A proposer counts the votes for its previous ballot together with the votes for its new ballot.',
   ),
   'recomputes-value': describeBug(
     'one-value-per-ballot',
-    'A late promise changes the value of the current ballot, so that resent accepts have another value.',
+    'A late promise changes the value of the current ballot, so resent accepts carry a different value.',
   ),
   'reuses-ballot': describeBug(
     'one-value-per-ballot',
     'A proposer does not store which ballot it uses, and after a restart uses it again for another value.',
-    'Paxos Made Simple (2001), section 2.5, warns of it: a proposer keeps the ' +
+    'Paxos Made Simple (2001), section 2.5, warns of this: a proposer must keep the ' +
       'highest number it tried in stable storage.',
   ),
   'believes-one-vote': describeBug(
@@ -154,16 +154,16 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'counts-votes-by-message': describeBug(
     'learned-means-chosen',
-    'A learner counts votes, not voters, so one that arrives twice is a quorum.',
+    'A learner counts votes instead of voters, so a duplicated vote can complete a quorum.',
   ),
   'counts-across-ballots': describeBug(
     'learned-means-chosen',
-    'A learner adds up votes of different ballots, although no single ballot may have a quorum.',
-    'The Raft paper (2014), section 5.4.2 and figure 8, warns of its counterpart: counting copies of an older term.',
+    'A learner adds up votes from different ballots, so it may decide although no ballot has a quorum.',
+    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug: counting copies of old-term entries.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
-    'A learner that is asked for the decision answers with a vote that it heard.',
+    'When asked for the decision, a learner answers with a value for which it has only seen a vote.',
   ),
   'never-asks-itself': describeBug(
     'progress',
@@ -182,7 +182,7 @@ const describeLogBug = (breaks: PropertyName, sentence: string, known: string | 
 export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'omits-slots-from-promise': describeLogBug(
     'safe-at',
-    'A promise omits the first slot that it was asked for, so the next leader believes that this slot is empty.',
+    'A promise omits the first slot that the prepare asked about, so the new leader believes that this slot is empty.',
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
@@ -190,15 +190,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
-    'A leader counts a promise of several parts after its first part, and ignores what the others report.',
+    'When a promise arrives in several parts, a leader reads only the first part and ignores the rest.',
   ),
   'joiner-votes': describeLogBug(
     'membership',
-    'A replica that joins votes at once, and leaders count its votes, although the log has not made it a member yet.',
+    'A joining replica starts to vote before it is a member, and leaders count its votes.',
   ),
   'wiped-member-votes': describeLogBug(
     'membership',
-    'A member is recognised by its number and not by its disk, so it still votes after its disk was emptied.',
+    'A member is identified only by its number, not by its disk, so it still votes after its disk is wiped.',
   ),
   'snapshot-lowers-promise': describeLogBug(
     'promise-monotone',
@@ -206,24 +206,24 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A restarted acceptor claims that it compacted all slots of its snapshot, so a leader that needs ' +
+    'A restarted acceptor wrongly reports all slots in its snapshot as compacted, so a leader that needs ' +
       'them waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
-    'Of the proposals reported for a slot, a leader adopts the one with the lowest ballot, not the highest.',
+    'For each slot, a new leader adopts the accepted value with the lowest ballot instead of the highest.',
   ),
   'proposes-over-reports': describeLogBug(
     'safe-at',
-    'A new leader puts no-ops into slots for which promises report commands.',
+    'A new leader proposes no-ops instead of the accepted commands that the promises report.',
   ),
   'fills-holes-early': describeLogBug(
     'safe-at',
-    'A leader proposes in slots for which it has no full quorum of promises yet, and first fills gaps with no-ops.',
+    'A leader proposes in slots, and fills gaps with no-ops, before it has a quorum of promises for these slots.',
   ),
   'recomputes-batch': describeLogBug(
     'one-value-per-ballot',
-    'A leader that resends a slot adds commands that have arrived since, so one ballot has two values.',
+    'When a leader resends an accept, it adds newly arrived commands, so one ballot has two values.',
   ),
   'counts-refusals': describeLogBug(
     'learned-means-chosen',
@@ -235,7 +235,7 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader that learns a decision of a higher ballot keeps leading, and claims the decision for its own ballot.',
+    'A leader keeps leading after a higher ballot has decided a slot, and reports it as decided in its own ballot.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
@@ -243,19 +243,19 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'A candidate that learns a decision still becomes leader, and proposes another value in the decided slot.',
+    'A candidate learns that a slot is decided, but still becomes leader and proposes a different value for it.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'A replica that hears that a slot is decided assumes the value it accepted there, whatever its ballot was.',
+    'When a slot is decided, a replica applies the value that it accepted, even if that value is from another ballot.',
   ),
   'applies-over-holes': describeLogBug(
     'total-order',
-    'A replica that misses a slot skips it and continues with the next one that it knows.',
+    'A replica skips a missing slot instead of waiting for it, and applies the next decided slot.',
   ),
   'remembers-last-sequence': describeLogBug(
     'executed-once',
-    'Of each client only the last sequence number is remembered, so a command that was overtaken is never executed.',
+    'Replicas remember only the last sequence number of a client, so a command that is overtaken is never executed.',
   ),
   'executes-again': describeLogBug(
     'executed-once',
@@ -263,15 +263,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'reads-below-decided': describeLogBug(
     'linearizability',
-    'A read waits for the slots that its leader knows to be decided, but others may be decided, too.',
+    'A read waits only for the slots that the leader knows are decided, so it may miss a completed write.',
   ),
   'reads-unconfirmed': describeLogBug(
     'linearizability',
-    'A leader does not wait for answers to its heartbeats, so an isolated one answers reads from old state.',
+    'A leader does not wait for answers to its heartbeats, so an isolated leader serves stale reads.',
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',
-    'Snapshots contain the state but not which commands were executed, so a resent one is executed again.',
+    'Snapshots do not record which commands were executed, so a resent command is executed again.',
   ),
   'answers-end-once': describeLogBug(
     'progress',
@@ -283,15 +283,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change takes effect in the next slot, although later slots are already in flight.',
+    'A membership change takes effect in the very next slot, even if later slots are already in flight.',
   ),
   'founds-twice': describeLogBug(
     'membership',
-    'A replica that lost its disk bootstraps the cluster again, although the others remember that it exists.',
+    'A replica that lost its disk forms a new cluster, although the other replicas still have the old one.',
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A replica accepts messages of every sender with its cluster id, even if the sender keeps an older log.',
+    'A replica checks only the cluster id of a sender, so it trusts replicas that have the log of an earlier run.',
   ),
 };
 
@@ -305,19 +305,18 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   },
   'believes-any-table': {
     breaks: 'membership',
-    sentence: 'A learner uses the first configuration that it receives, although this may be one of an earlier run.',
+    sentence: 'A learner uses the first configuration that it receives, even if it comes from an earlier run.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'After a restart of all nodes, a proposer counts acceptors of two runs, so old proposals replace decisions.',
+      'After the cluster restarts, a proposer mixes acceptors of the old and new run, so old values replace decisions.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
-    sentence:
-      'A restarted acceptor does not know which configuration is active, and uses one that never became active.',
+    sentence: 'A restarted acceptor forgets which configuration is active, and uses one that never took effect.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -335,22 +334,22 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'If a proposer runs as two processes, each counts the promises to the other, and both lead in the same ballot.',
+      'If a proposer runs as two processes, each counts promises meant for the other, so both lead in one ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
-    sentence: 'A proposer ignores the rounds that acceptors without a vote report, and uses a ballot a second time.',
+    sentence: 'A proposer ignores the rounds reported by non-voting acceptors, so it uses the same ballot twice.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
-    sentence: 'A learner counts all votes of a ballot, even if their digest does not belong to the value.',
+    sentence: 'A learner counts every vote in a ballot, even a vote whose digest (hash) is that of a different value.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
-    sentence: 'A learner prints equal values of a slot once, though each of them was submitted.',
+    sentence: 'If the same value was submitted twice and both copies are in one slot, a learner prints it only once.',
     known: null,
   },
 };

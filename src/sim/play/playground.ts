@@ -95,7 +95,7 @@ class PlaygroundSession implements Playground {
 
   playNextStep(): string | null {
     const command = this.#script()?.nextCommand ?? null;
-    return command === null ? 'the scenario has come to its end' : this.playCommand(command);
+    return command === null ? 'the scenario has no more steps' : this.playCommand(command);
   }
 
   undo(commands = 1): boolean {
@@ -319,7 +319,7 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
-  const why = 'which may be the work of a hand: messages are in play that no node sent';
+  const why = 'possibly because of injected messages that no node sent';
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}, ${why}` };
 }
 

@@ -29,11 +29,11 @@ export type UserNode = {
 /** Returns the reason why the given value is not a protocol, or null if it is one. */
 export function protocolProblem(given: unknown): string | null {
   const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
-  if (typeof create !== 'function') return 'expected a protocol: nodes, and the function create(id, nodes, disk)';
+  if (typeof create !== 'function') return 'expected a protocol with "nodes" and the function create(id, nodes, disk)';
   if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
     return `nodes: expected a whole number from 1 to ${nodesMax}, found ${String(nodes)}`;
   const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
-  return wrong === undefined ? null : `invariants: expected a function behind "${wrong[0]}"`;
+  return wrong === undefined ? null : `invariants: "${wrong[0]}" must be a function`;
 }
 
 const nodesMax = 64;
@@ -68,7 +68,7 @@ export function createProtocolMachine(
     step(input) {
       try {
         const returned = call(input) ?? [];
-        if (!Array.isArray(returned)) return [brokenRule(`${functionOf(input)} returned no list of effects`)];
+        if (!Array.isArray(returned)) return [brokenRule(`${functionOf(input)} must return an array of effects`)];
         return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);

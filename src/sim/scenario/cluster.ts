@@ -23,7 +23,7 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 const clusterUsage =
   'expected proposers=, acceptors=, learners= or clients= with a count, friends= with names, quorum= with a count of ' +
   'acceptors, storage=memory or disk, ' +
-  'crash=, quirk= or late=, or replicas= for a log, or broadcast for one';
+  'crash=, quirk= or late=; for a log, give replicas=; for an atomic broadcast, add "broadcast"';
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
@@ -68,7 +68,7 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
   const nodes = new Map(allNodes(seated.value).map((node) => [labelOf(seated.value, node), node]));
   const stranger = lateNodeNames.find((name) => !nodes.has(name));
   if (stranger !== undefined) {
-    return { ok: false, reason: `expected some of ${[...nodes.keys()].join(', ')} in late=, found "${stranger}"` };
+    return { ok: false, reason: `unknown node "${stranger}" in late=, expected ${[...nodes.keys()].join(', ')}` };
   }
   const events = lateNodeNames.flatMap((name) => nodes.get(name) ?? []).map(lateStartEventOf);
   return { ok: true, preset: { ...preset, events }, isStandalone };
@@ -129,7 +129,7 @@ function parseClusterOptions(words: readonly string[]): ParseResult<ClusterOptio
     else if (name === 'quorum' && /^[1-9]\d?$/.test(value)) quorum = Number(value);
     else if (name === 'late' && value !== '') lateNodeNames = value.split(',');
     else if (quirk !== undefined) quirks.push(quirk);
-    else if (name === 'quirk') return { ok: false, reason: `expected a quirk of the gallery, got "${value}"` };
+    else if (name === 'quirk') return { ok: false, reason: `unknown quirk "${value}" (see paxos-tui gallery)` };
     else return { ok: false, reason: `${clusterUsage}; got "${word}"` };
   }
   return { ok: true, value: { counts, crashPlanTexts, quirks, storage, nodeNames, lateNodeNames, quorum } };
@@ -162,13 +162,13 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
     return { ok: false, reason: `expected names of up to 12 letters in friends=, found "${odd}"` };
   }
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
-  if (twice !== undefined) return { ok: false, reason: `expected a name for each friend, found "${twice}" twice` };
+  if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in friends=` };
   if (names.length > namedNodesMax) {
     return { ok: false, reason: `expected at most ${namedNodesMax} friends, found ${names.length}` };
   }
   for (const seat of roleNames) {
     const count = counts[seat] ?? 0;
-    if (count > names.length) return { ok: false, reason: `${seat}=${count}, but there are ${names.length} friends` };
+    if (count > names.length) return { ok: false, reason: `${seat}=${count}, but friends= names only ${names.length}` };
   }
   const first = (seat: keyof RoleCounts): readonly NodeId[] =>
     names.slice(0, counts[seat] ?? names.length).map((_, id) => nodeId(id));
@@ -295,7 +295,7 @@ const isBroadcastCluster = (words: readonly string[]): boolean => words.includes
 
 const broadcastClusterUsage =
   `expected proposers=, acceptors=, learners= or clients= with a count from 1 to ${idsPerGroup - 1}, acceptors-max= ` +
-  'with at least as many as there are acceptors, window= or batch= with a count';
+  'with at least the number of acceptors, window= or batch= with a count';
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };

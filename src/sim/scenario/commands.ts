@@ -63,7 +63,7 @@ import { describeRecord, describeSend, formatPersist, formatTimer } from './word
 
 type CommandRefusals = { readonly [command in 'election' | 'propose' | 'submit' | 'open' | 'applied']: string | null };
 
-const submitRefusal = 'only the clients of a broadcast submit: expected "propose CLIENT value=VALUE"';
+const submitRefusal = '"submit" exists only in a broadcast; use "propose CLIENT value=VALUE"';
 
 /**
  * For each protocol, the commands that it does not have, with the reason for the rejection. Null means that the
@@ -78,17 +78,17 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     applied: 'this cluster keeps no log',
   },
   log: {
-    election: 'the replicas of a log elect nobody in a ring',
+    election: '"election" does not exist in a replicated log; use "lead NODE"',
     propose: null,
     submit: submitRefusal,
     open: null,
     applied: null,
   },
   broadcast: {
-    election: 'the nodes of a broadcast elect nobody in a ring',
-    propose: 'the clients of a broadcast submit their values: expected "submit CLIENT value=VALUE"',
+    election: '"election" does not exist in a broadcast; use "lead NODE"',
+    propose: '"propose" does not exist in a broadcast; use "submit CLIENT value=VALUE"',
     submit: null,
-    open: 'a broadcast has no decrees to open',
+    open: '"open-decree" does not exist in a broadcast',
     applied: 'this cluster keeps no log',
   },
 };
@@ -142,7 +142,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`${name} has no sync under way`),
+        : requestRejected(`${name} has no pending disk sync`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),
@@ -186,7 +186,7 @@ export function playCommand(scenario: ScenarioState, line: string): CommandResul
     );
   }
   if (scenario.cluster === null)
-    return requestRejected(`"${name}" before any cluster: begin with "cluster proposers=1 acceptors=3 ..."`);
+    return requestRejected(`"${name}" needs a cluster: begin with "cluster proposers=1 acceptors=3 ..."`);
   scenario.cluster.world.clockMs++;
   const answer = command(scenario, scenario.cluster, words);
   const played = answer.ok ? commandSucceeded(orNothing(answer.lines)) : answer;
@@ -250,8 +250,7 @@ function submitCommand(
   if (value === undefined) return requestRejected('expected "submit CLIENT value=VALUE"');
   return runWithNode(cluster, name, (node) => {
     const { configuration } = cluster.preset;
-    if (!configuration.clients.includes(nodeOfProcess(node)))
-      return requestRejected(`expected a client, and ${name} is none`);
+    if (!configuration.clients.includes(nodeOfProcess(node))) return requestRejected(`${name} is not a client`);
     const whole = toClientInput(configuration, value.padEnd(Number(filled ?? 0), '.'));
     const { nodes } = cluster.world;
     submitInput(nodes, node, { type: 'propose', decree: nodes.currentDecree, value: whole, proposer: null });
@@ -280,7 +279,7 @@ function timerCommand(
       )[nth - 1];
       if (timer === undefined) {
         const set = orNothing(own.map((pending) => formatTimer(pending.timer, cluster.ballotText))).join('; ');
-        return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; set: ${set}`);
+        return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; its timers: ${set}`);
       }
       expirePendingTimer(cluster.world, timer);
     }
@@ -297,7 +296,7 @@ function ballotCommand(
   const { preset, world, trace } = cluster;
   if (more.length > 0) return requestRejected(`expected "ballot ${name}"`);
   if (paxosProtocolOf(preset.configuration) !== 'decrees')
-    return requestRejected('expected "campaign NODE": leaders have ballots here');
+    return requestRejected('"ballot" exists only for single decrees; use "campaign NODE"');
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
     if (seat?.state !== 'up') return requestRejected(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);
@@ -308,13 +307,13 @@ function ballotCommand(
       .flatMap((record) => ballotsStartedBy(record, node, currentDecree))
       .at(-1);
     if (ballot === undefined)
-      return requestRejected(`${name} has begun no ballot: expected "propose ${name} value=VALUE" first`);
+      return requestRejected(`${name} has not started a ballot yet; use "propose ${name} value=VALUE" first`);
     const timer = { type: 'back-off', decree: currentDecree, ballot } as const;
     expireTimer(world.nodes, node, seat.incarnation, timer);
     const isBegun = scenario.newRecords.some((record) => ballotsStartedBy(record, node, currentDecree).length > 0);
     return isBegun
       ? describeNewRecords(scenario, cluster)
-      : requestRejected(`${name} knows a decision, and begins no ballot any more`);
+      : requestRejected(`${name} already knows the decision, so it starts no new ballot`);
   });
 }
 
@@ -410,9 +409,7 @@ function startCommand(
     }
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
-      return requestRejected(
-        `expected a proposer of a broadcast: another process of ${name} would find its port taken`,
-      );
+      return requestRejected(`the port of ${name} is in use: only a proposer of a broadcast can run twice`);
     }
     const twin = startSecondProcess(nodes, node);
     cluster.nodesByName.set(cluster.label(twin), twin);

@@ -97,7 +97,7 @@ export function nodeFaultCommand(
   if (ended === null) {
     const fault = parseScenarioFault(cluster, [verb, ...words].join(' '));
     if (!fault.ok) return fault;
-    if (!isNodeFault(fault.value)) return requestRejected(`"${verb}" is no fault within a node`);
+    if (!isNodeFault(fault.value)) return requestRejected(`"${verb}" is not a node fault`);
     request = fault.value;
   } else {
     const node = withoutFullStop(parseOneNode(verb, words, names));
@@ -162,7 +162,7 @@ function releaseCommand(
   }
   const [datagram] = selection.datagrams;
   if (datagram === undefined || !releaseMessage(world, datagram, how))
-    return requestRejected('its receiver is not awake');
+    return requestRejected('the receiver of this message is paused or down');
   const lines = takeRecordLines(scenario, cluster);
   if (how === 'deliver') return commandSucceeded(lines);
   return commandSucceeded([`${describeDatagram(cluster, datagram)} is ${how === 'drop' ? 'lost' : 'held twice'}`]);

@@ -60,7 +60,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => 'only the proposers of a broadcast found a run by hand',
+      bootstrap: () => '"found" exists only in a broadcast',
       campaign,
       becomeLeader,
     }),
@@ -86,7 +86,7 @@ function electionCommand(
   play: (electionSteps: ElectionSteps, election: ScenarioElection) => string | null,
 ): CommandResult {
   const electionSteps = electionStepsOf(cluster);
-  if (electionSteps === null) return requestRejected('only the replicas of a log campaign');
+  if (electionSteps === null) return requestRejected('this command does not exist in a single-decree cluster');
   const candidate = cluster.nodesByName.get(name);
   if (candidate === undefined) return requestRejected(unknownNodeReason(cluster, name));
   const named = preposition === 'with' ? (list ?? '').split(',') : null;
@@ -96,7 +96,7 @@ function electionCommand(
   const isMeant = (node: NodeId): boolean =>
     named === null ? !isDown(cluster.world.nodes, node) : named.includes(cluster.label(node));
   if (electionSteps.allowedCandidates?.includes(nodeOfProcess(candidate)) === false) {
-    return requestRejected(`expected a proposer, and ${name} is none`);
+    return requestRejected(`${name} is not a proposer`);
   }
   const voters = electionSteps.voters.filter((node) => node !== candidate && isMeant(node));
   const reason = play(electionSteps, { cluster, candidate, voters, traceStartIndex: cluster.trace.length });
@@ -120,17 +120,17 @@ function campaign(election: ScenarioElection): string | null {
     from === candidate && message.type === 'pre-vote';
   const isAsking = (): boolean => inFlight.some(isOwn) || hasEffect(election, 'scout');
   if (!expireElectionTimer(cluster, candidate, isAsking))
-    return `${cluster.label(candidate)} does not ask for a leader`;
+    return `${cluster.label(candidate)} does not start an election`;
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `no phase-1 quorum tells ${cluster.label(candidate)} that it hears no leader`;
+    : `${cluster.label(candidate)} loses the pre-vote: no phase-1 quorum agrees that there is no leader`;
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['slot-prepare', 'slot-promise']);
   if (!hasEffect(election, 'adopted'))
-    return `no phase-1 quorum promises ${election.cluster.label(election.candidate)} anything`;
+    return `${election.cluster.label(election.candidate)} does not get promises from a phase-1 quorum`;
   deliverElectionMessages(election, ['heartbeat', 'replica-status']);
   return null;
 }
@@ -194,7 +194,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
     deliverBroadcastElection(election, before, discoveryMessageTypes, isFounded);
   }
   dropNewMessages(election, before, discoveryMessageTypes);
-  return isFounded() ? null : `no quorum of acceptors makes a run with ${cluster.label(candidate)}`;
+  return isFounded() ? null : `${cluster.label(candidate)} finds no quorum of acceptors to form a cluster`;
 }
 
 /**
@@ -215,7 +215,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     deliverBroadcastElection(election, inFlight, discoveryMessageTypes);
     dropNewMessages(election, inFlight, discoveryMessageTypes);
   }
-  return hasEffect(election, 'scout') ? null : `no quorum of acceptors makes ${cluster.label(candidate)} campaign`;
+  return hasEffect(election, 'scout') ? null : `${cluster.label(candidate)} finds no quorum to campaign with`;
 }
 
 /** Makes the candidate leader: the voters promise, and receive its first heartbeat. */
@@ -228,7 +228,7 @@ function becomeBroadcastLeader(election: ScenarioElection): string | null {
   dropNewMessages(election, others, types);
   return hasEffect(election, 'adopted')
     ? null
-    : `no quorum of acceptors promises ${election.cluster.label(election.candidate)} anything`;
+    : `${election.cluster.label(election.candidate)} does not get promises from a quorum of acceptors`;
 }
 
 /**

@@ -90,7 +90,7 @@ export function deliverEverything(
     if (first === undefined) return commandSucceeded(orNothing(lines));
     lines.push(...deliverAndDescribe(first, scenario, cluster));
   }
-  return requestRejected(`still messages in flight after ${deliveriesMax} deliveries`);
+  return requestRejected(`messages are still in flight after ${deliveriesMax} deliveries`);
 }
 
 type MessageParser = {
@@ -127,7 +127,7 @@ export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: 
   if (from === undefined || to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
   const message = parse(withCurrentMessageName(words.join(' '), cluster.protocol), cluster.nodesByName);
   if (message === null) {
-    return requestRejected(`"${words.join(' ')}" is no message; expected one of: ${syntaxes.join(', ')}`);
+    return requestRejected(`"${words.join(' ')}" is not a valid message; expected one of: ${syntaxes.join(', ')}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

@@ -114,7 +114,7 @@ export function playQuestion(
     { ...wrong, played: wrong.played.slice(0, failure.commandCount) },
     decisiveEvent,
     isBrokenAsWritten ? 'after the events' : 'none',
-    `Here this run breaks the rule that ${rule}`,
+    `At this step, the run breaks the rule that ${rule}`,
   );
   const { steps, closingComment } = withoutRule.script;
   return {
@@ -122,7 +122,7 @@ export function playQuestion(
       right,
       decisiveEvent,
       isBrokenAsWritten ? 'none' : 'with the events',
-      `Here this run follows the rule that ${rule}`,
+      `At this step, the run follows the rule that ${rule}`,
     ),
     withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
   };
@@ -218,5 +218,5 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
   });
   // Strips what would not help a student: trailing rule numbers such as "(R1, A5)", and any guess after a semicolon.
   const text = worst?.text.replace(/(?: \([A-Z]\d[^)]*\)|;.*)$/, '') ?? breaks;
-  return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule it goes wrong: ${text}.` };
+  return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule, the run fails: ${text}.` };
 }

@@ -130,7 +130,7 @@ function continueLeadingAs(
 }
 
 const lostTypesText = (types: readonly MessageType[]): string =>
-  types.length === 0 ? '' : `; each ${formatList([...new Set(types.map(messageName))])} message is lost`;
+  types.length === 0 ? '' : `; all ${formatList([...new Set(types.map(messageName))])} messages are lost`;
 
 const lostTypesDuringCampaign: readonly (readonly MessageType[])[] = [[], [], ['slot-prepare'], ['heartbeat']];
 const lostTypesWhileLeading: readonly (readonly MessageType[])[] = [
@@ -376,15 +376,13 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
     walk.setConnectivity((from, to) => some.includes(from) || some.includes(to));
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
-  walk.stepDescriptions.push(
-    `${leader.name} leads with ${processNamesOf(late)}, and ${behind.name} does not learn of it`,
-  );
+  walk.stepDescriptions.push(`${leader.name} leads with ${processNamesOf(late)}, and ${behind.name} does not find out`);
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
   cut([...gone, ...late]);
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
-  walk.stepDescriptions.push(`they restart, and ${behind.name} is the first to answer ${leader.name}`);
+  walk.stepDescriptions.push(`these nodes restart, and ${behind.name} is the first to answer ${leader.name}`);
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
     walk.deliverAll();
@@ -471,7 +469,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
-  walk.stepDescriptions.push(`${learner.name} receives ${past.length} messages of the previous run`);
+  walk.stepDescriptions.push(`${learner.name} receives ${past.length} messages from the previous run`);
   runCampaignOf(broadcastWalk, leader, {}, true);
   if (walk.expireTimer(learner, 'learn')) walk.deliverAll();
   submitFromClient(broadcastWalk, walk.pick(broadcastWalk.clients));

@@ -47,7 +47,7 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   catchUpFromAll(logWalk, away);
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
-  walk.stepDescriptions.push(`${leader.name} leads without ${away.name}, tells it what was decided, and both restart`);
+  walk.stepDescriptions.push(`${leader.name} leads without ${away.name}, which then catches up; both restart`);
   return true;
 }
 
@@ -138,7 +138,7 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, then ${next.name} with the others; ${reader.name} reads at ${node.name}, whose old ` +
+    `${node.name} leads, then ${next.name} takes over; ${reader.name} sends a read to ${node.name}, whose old ` +
       'heartbeat is answered only now',
   );
   return true;
@@ -197,7 +197,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
   walk.stepDescriptions.push(
-    `${reader.name} reads at ${node.name}, and ${leaver.name} is removed and added again before the answer`,
+    `${reader.name} sends a read to ${node.name}; before the reply, ${leaver.name} is removed and added again`,
   );
   return true;
 }
@@ -269,8 +269,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, asks ${next.name} for decisions, and restarts; it campaigns again, ${next.name} leads ` +
-      `the others, and the answer comes before the promises of ${friend.name} and ${voter.name}`,
+    `${node.name} leads, asks ${next.name} for decisions, and restarts; it campaigns again while ${next.name} leads ` +
+      `the other replicas, and the decisions arrive before the promises of ${friend.name} and ${voter.name}`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

@@ -133,7 +133,7 @@ const resendUnansweredRequests: LogWalkStep = ({ walk }, node) => {
   const isSaid = [walk.expireTimer(node, 'commander-resend'), walk.expireTimer(node, 'scout-resend')].includes(true);
   if (isSaid) walk.expireTimer(node, 'commander-resend');
   walk.deliverAll();
-  return isSaid ? `${node.name} resends what was not answered` : null;
+  return isSaid ? `${node.name} resends its unanswered messages` : null;
 };
 
 const retryOperation: LogWalkStep = ({ walk, clients }) => {
@@ -279,7 +279,7 @@ const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node)
   clientsWithoutSession.add(client);
   walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value: 'end-session', proposer: node.node });
   walk.deliverAll({ lostTypes: walk.chanceOneIn(2) ? ['client-reply'] : [] });
-  return `${client.name} ends its session at ${node.name}`;
+  return `${client.name} asks ${node.name} to end its session`;
 };
 
 const slowDownDisk: LogWalkStep = (_, node) => {

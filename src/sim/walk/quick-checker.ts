@@ -103,7 +103,7 @@ export class QuickChecker {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
-      const text = `a replica restarts with the slots below ${applied}, but had executed those below`;
+      const text = `a replica restarts with only the slots below ${applied}, but had executed those below`;
       if (applied < claimed) return { text: `${text} ${claimed}`, slot: applied };
     }
     for (const effect of effects) {
@@ -141,7 +141,7 @@ export class QuickChecker {
               this.#histories,
               effect.decree,
               effect.history,
-              'a snapshot has another history than the log',
+              'the history of a snapshot differs from the log',
             );
       case 'configured':
         return this.#checkConfiguration(effect.configuration);
@@ -154,7 +154,7 @@ export class QuickChecker {
         return this.#recordResponse(effect);
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
-        const text = `a read sees the slots below ${effect.index}, though those below ${floor} were answered before it`;
+        const text = `a read sees only the slots below ${effect.index}, but those below ${floor} were already answered`;
         return effect.index < floor ? { text, slot: effect.index } : null;
       }
       case 'send': {
@@ -226,7 +226,7 @@ export class QuickChecker {
     }
     if (facts.chosenProposal?.value !== value && facts.processesWithDecision.has(`${node}.${incarnation}`)) {
       return {
-        text: `a node proposes a value at ballot ${this.#ballotText(ballot)}, but knows that another one is decided`,
+        text: `a node proposes a value at ballot ${this.#ballotText(ballot)}, but knows that another value is decided`,
         slot,
       };
     }
@@ -300,7 +300,7 @@ export class QuickChecker {
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;
-      if (known !== disks) return { text: `there are two configurations ${number}`, slot: null };
+      if (known !== disks) return { text: `two configurations have the number ${number}`, slot: null };
       this.#configurations.set(number, disks);
     }
     for (const { disk } of members) this.#voters?.add(disk);
@@ -346,7 +346,7 @@ function contradictionText(
   ballotText: BallotFormatter,
 ): string {
   const at = chosenProposal === null ? 'none' : ballotText(chosenProposal.ballot);
-  return `a value is ${how} at ballot ${ballotText(ballot)}, although another one was chosen at ${at}`;
+  return `a value is ${how} at ballot ${ballotText(ballot)}, although a different value was chosen at ${at}`;
 }
 
 function checkSlotHash(known: Map<Slot, number>, slot: Slot, found: number, text: string): FindingInStep | null {

@@ -255,7 +255,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     submitMore: isFirstRun ? () => submitFromAllClients(broadcastWalk) : null,
     findProblem: () => {
       const node = seating.findRunningNonMember();
-      return node === null ? null : `${labelOf(preset.configuration, node)} is there, and nobody has its seat`;
+      return node === null ? null : `${labelOf(preset.configuration, node)} is running, but was not made a member`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,

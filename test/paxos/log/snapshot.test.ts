@@ -160,7 +160,7 @@ test('a snapshot whose text is not what its digest says is refused', () => {
   const { fetch, effects, text } = recordSnapshotPart(null, slot(0), source, { ...part(100, 'a', 0), digest: 7 });
   expect({ fetch, text }).toEqual({ fetch: null, text: null });
   expect(effects).toEqual([
-    { type: 'ignored', from: source, reason: 'a snapshot below slot 100 that does not match its digest' },
+    { type: 'ignored', from: source, reason: 'the snapshot of the slots below 100 does not match its digest' },
   ]);
 });
 

@@ -189,7 +189,7 @@ describe('a scenario', () => {
       nextCommand: null,
       nextSentence: '',
     });
-    expect(playground.playNextStep()).toBe('the scenario has come to its end');
+    expect(playground.playNextStep()).toBe('the scenario has no more steps');
   });
 
   test('is left by playing something else, and found again by undoing that', () => {
@@ -214,7 +214,10 @@ describe('a message that a hand put into flight', () => {
 
   test('may make a decision out of nothing, which is not the fault of a node', () => {
     const votes = ['inject a2->l5 accepted 1.0 = x', 'inject a3->l5 accepted 1.0 = x', 'deliver all accepted'];
-    expect(verdictOf(...votes)).toMatchObject({ state: 'unknown', text: expect.stringMatching(/work of a hand/) });
+    expect(verdictOf(...votes)).toMatchObject({
+      state: 'unknown',
+      text: expect.stringMatching(/because of injected messages/),
+    });
   });
 
   test('does not excuse a disk that forgets a promise', () => {

@@ -66,8 +66,8 @@ describe('lead', () => {
   });
 
   test('is refused where no quorum would follow, or nobody could lead', () => {
-    expect(failure(cluster, 'lead p1 with a1')).toBe('no quorum of acceptors makes p1 campaign');
-    expect(failure(cluster, 'lead a1')).toBe('expected a proposer, and a1 is none');
+    expect(failure(cluster, 'lead p1 with a1')).toBe('p1 finds no quorum to campaign with');
+    expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe('a3 hears a leader');
   });
 });
@@ -82,10 +82,10 @@ describe('a value', () => {
   });
 
   test('is submitted by clients of a broadcast alone, who propose nothing', () => {
-    expect(failure(cluster, 'propose c1 value=x')).toMatch(/expected "submit CLIENT value=VALUE"$/);
-    expect(failure(cluster, 'submit p1 value=x')).toBe('expected a client, and p1 is none');
+    expect(failure(cluster, 'propose c1 value=x')).toMatch(/; use "submit CLIENT value=VALUE"$/);
+    expect(failure(cluster, 'submit p1 value=x')).toBe('p1 is not a client');
     expect(failure(cluster, 'submit c1 x')).toBe('expected "submit CLIENT value=VALUE"');
-    expect(failure('cluster proposers=1', 'submit c5 value=x')).toMatch(/expected "propose CLIENT value=VALUE"$/);
+    expect(failure('cluster proposers=1', 'submit c5 value=x')).toMatch(/; use "propose CLIENT value=VALUE"$/);
   });
 });
 
@@ -117,8 +117,8 @@ describe('a proposer that is started twice', () => {
   });
 
   test('is none of a log, where its port is taken', () => {
-    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(/^expected a proposer of a broadcast: /);
-    expect(failure(cluster, 'start a1 again')).toMatch(/^expected a proposer of a broadcast: /);
+    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(/: only a proposer of a broadcast can run twice$/);
+    expect(failure(cluster, 'start a1 again')).toMatch(/: only a proposer of a broadcast can run twice$/);
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
   });
@@ -140,7 +140,7 @@ describe('nodes that come late', () => {
   });
 
   test('are nodes of the cluster', () => {
-    expect(failure('cluster broadcast late=a9')).toBe('expected some of c1, p1, a1, a2, a3, l1 in late=, found "a9"');
+    expect(failure('cluster broadcast late=a9')).toBe('unknown node "a9" in late=, expected c1, p1, a1, a2, a3, l1');
   });
 });
 
@@ -157,9 +157,11 @@ test('a message of a broadcast may be put into flight by hand, as far as a hand 
   const told = 'inject a1#4->l1 present configuration 0 of a1#4 a2 in force';
   expect(lastSaid(told)).toEqual(['a1 -> l1 status hears no leader, configuration 0 of a1#4 a2 in force']);
   for (const table of ['configuration 0 of a1 x9', 'table x of a1', 'configuration 0 of']) {
-    expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is no message');
+    expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is not a valid message');
   }
-  expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain('is no message; expected one of: prepare BALLOT');
+  expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain(
+    'is not a valid message; expected one of: prepare BALLOT',
+  );
 });
 
 test.each([
@@ -188,8 +190,8 @@ test('found brings a table in force, and nobody leads', () => {
     'a2 knows that configuration 0 of a1 a2 is active',
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
-  expect(failure(cluster, 'found p1 with a1')).toBe('no quorum of acceptors makes a run with p1');
-  expect(failure('cluster replicas=3', 'found r0')).toBe('only the proposers of a broadcast found a run by hand');
+  expect(failure(cluster, 'found p1 with a1')).toBe('p1 finds no quorum of acceptors to form a cluster');
+  expect(failure('cluster replicas=3', 'found r0')).toBe('"found" exists only in a broadcast');
 });
 
 test('everything among some nodes leaves all else in flight', () => {

@@ -124,7 +124,7 @@ describe('a verdict', () => {
 
   test('is of the cluster that its quirks make: an unknown one is refused', () => {
     const replay = replayScenario(`${cluster} quirk=forgets`, createMachine);
-    expect(replay).toMatchObject({ ok: false, reason: 'expected a quirk of the gallery, got "forgets"' });
+    expect(replay).toMatchObject({ ok: false, reason: 'unknown quirk "forgets" (see paxos-tui gallery)' });
   });
 });
 
@@ -200,7 +200,7 @@ describe('processes and disks by hand', () => {
       '  persists promised 1.p0',
       '  a2 -> p0 promise 1.p0',
     ]);
-    expect(failure(...held, 'crash a2', 'sync a2').reason).toBe('a2 has no sync under way');
+    expect(failure(...held, 'crash a2', 'sync a2').reason).toBe('a2 has no pending disk sync');
   });
 
   test('a paused node reads its socket when it is resumed', () => {
@@ -275,20 +275,20 @@ describe('what cannot be done is refused with its line', () => {
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
     ['deliver all from=a9', 'no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
-    ['timer p0 back-off', 'no timer of p0 matches "back-off"; set: (nothing)'],
+    ['timer p0 back-off', 'no timer of p0 matches "back-off"; its timers: (nothing)'],
     ['crash a9', 'no node is called "a9", expected one of p0, p1, '],
     ['crash a2 softly', 'expected "crash a2" or "crash a2 written"'],
     ['propose c6 value=x at=p0', 'expected "propose CLIENT value=VALUE"'],
     ['restart a2 twice', 'expected "restart a2" or "restart a2 wiped"'],
-    ['inject p0->a2 shrug', '"shrug" is no message; expected one of: request VALUE, '],
+    ['inject p0->a2 shrug', '"shrug" is not a valid message; expected one of: request VALUE, '],
     ['inject p0 prepare 1.p0', 'expected "FROM->TO", got "p0"'],
     ['propose c6', 'expected "propose CLIENT value=VALUE"'],
     ['propose c6 value=x to=p9', 'no node is called "p9"'],
     ['open-decree next', 'expected "open-decree NUMBER"'],
     ['cluster observers=5', 'expected proposers=, acceptors=, learners= or clients= with a count'],
     ['cluster friends=5', 'expected names of up to 12 letters in friends=, found "5"'],
-    ['cluster friends=Amy,Ben,amy', 'expected a name for each friend, found "amy" twice'],
-    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but there are 2 friends'],
+    ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
+    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
     ['cluster friends=Amy crash=Ben:before-send:promise:1', 'expected proposers=,'],
     ['cluster crash=a2:now:promise:1', 'expected proposers=,'],
   ])('%s', (command, reason) => {

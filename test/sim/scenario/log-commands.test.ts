@@ -45,15 +45,17 @@ describe('lead', () => {
 
   test('is refused where no quorum would follow', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
-    expect(failure('crash r1', 'lead r0 with r1')).toBe('no phase-1 quorum tells r0 that it hears no leader');
-    expect(failure('lead r3 with r1,r2')).toBe('r3 does not ask for a leader');
+    expect(failure('crash r1', 'lead r0 with r1')).toBe(
+      'r0 loses the pre-vote: no phase-1 quorum agrees that there is no leader',
+    );
+    expect(failure('lead r3 with r1,r2')).toBe('r3 does not start an election');
     expect(failure('lead r7')).toMatch(/^no node is called "r7", expected one of r0, r1, r2, r3, c4$/);
     expect(failure('lead r0 by r1')).toBe('expected "r0 with NODE,NODE"');
   });
 
   test('is for logs', () => {
     const replay = replayScenario('cluster proposers=1 acceptors=3\n\nlead p0', createMachine);
-    expect(replay).toMatchObject({ ok: false, reason: 'only the replicas of a log campaign' });
+    expect(replay).toMatchObject({ ok: false, reason: 'this command does not exist in a single-decree cluster' });
   });
 });
 

@@ -68,7 +68,7 @@ test('an answer that a blank line parts is refused with its line', () => {
   expect(replayScenario(parted, createMachine)).toMatchObject({
     ok: false,
     line: 4,
-    reason: expect.stringContaining('have no blank line'),
+    reason: expect.stringContaining('without blank lines'),
   });
 });
 

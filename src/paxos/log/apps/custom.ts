@@ -76,7 +76,7 @@ const plainDataText = (state: unknown): string =>
     const isPlain = !isObject || Array.isArray(value) || Object.getPrototypeOf(value)?.constructor?.name === 'Object';
     if (isPlain && typeof value !== 'function') return value;
     throw new Error(
-      `${key === '' ? 'the state' : `"${key}" in the state`} is no plain data: write snapshot and restore`,
+      `${key === '' ? 'the state' : `"${key}" in the state`} is not plain data: define snapshot() and restore()`,
     );
   }) ?? '';
 
@@ -87,17 +87,17 @@ const plainDataText = (state: unknown): string =>
 export function stateMachineProblem(given: unknown): string | null {
   const { create, apply, snapshot, restore, commands = [] } = (given ?? {}) as Partial<UserStateMachine>;
   if (typeof create !== 'function' || typeof apply !== 'function')
-    return 'expected a state machine: the functions create() and apply(state, command)';
+    return 'expected a state machine with the functions create() and apply(state, command)';
   if (typeof snapshot !== typeof restore) return 'expected both snapshot(state) and restore(text), or neither';
   if (!Array.isArray(commands) || commands.some((command) => typeof command !== 'string'))
-    return 'commands: expected a list of texts';
+    return 'commands: expected an array of strings';
   const stateMachine = given as UserStateMachine;
   try {
     const state = create();
     for (const command of commands) apply(state, command);
     const saved = saveState(stateMachine, state);
     const again = saveState(stateMachine, restoreState(stateMachine, saved));
-    return again === saved ? null : `restore(snapshot(state)) gives another state: ${saved} became ${again}`;
+    return again === saved ? null : `restore(snapshot(state)) changes the state: ${saved} became ${again}`;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }

@@ -57,7 +57,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const { proposers, acceptors, learners, rounds, duplicates, crashes, timers, loss } = bounds;
   const some = (count: number, noun: string): string => (count === 0 ? `no ${noun}s` : formatQuantity(count, noun));
   const times = timers === 1 ? 'once' : `${timers} times`;
-  const repetitions = timers === 0 ? 'no retransmissions' : `each timer fires ${times} at most`;
+  const repetitions = timers === 0 ? 'no retransmissions' : `each timer fires at most ${times}`;
   return [
     some(proposers, 'proposer'),
     some(acceptors, 'acceptor'),
@@ -66,7 +66,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     duplicates === 'any' ? 'messages may arrive any number of times' : some(duplicates, 'duplicate'),
     crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
     repetitions,
-    `messages may never arrive${loss ? ', and losses as steps' : ''}`,
+    `messages may never arrive${loss ? ', and each loss counts as a step' : ''}`,
   ].join(', ');
 }
 

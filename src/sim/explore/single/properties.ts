@@ -64,10 +64,10 @@ export function findingsOfRestart(
   const last = votes.at(-1);
   const property = 'promise-monotone';
   if (isLowerBallot(disk.promised, promised)) {
-    return [{ property, text: `forgot in a restart that it promised ${optionalBallotText(promised, ballotText)}` }];
+    return [{ property, text: `restarted and forgot it had promised ${optionalBallotText(promised, ballotText)}` }];
   }
   if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return [];
-  return [{ property, text: `forgot in a restart that it accepted ${formatProposal(last, ballotText)}` }];
+  return [{ property, text: `restarted and forgot it had accepted ${formatProposal(last, ballotText)}` }];
 }
 
 /** The highest ballots that a disk holds as promised and as accepted. */
@@ -134,7 +134,7 @@ function historyAfterSend(
     const [report, held] = [message.accepted, last].map((each) =>
       each === null ? 'nothing' : formatProposal(each, ballotText),
     );
-    findings.push({ property: 'safe-at', text: `reports ${report} with its promise, although it accepted ${held}` });
+    findings.push({ property: 'safe-at', text: `reports ${report} in its promise, although it accepted ${held}` });
   }
   return historyAfterPromise(facts, message.ballot, findings, ballotText);
 }
@@ -213,7 +213,7 @@ function checkValidity(
     const all = [...history.proposals, ...history.votes, ...history.decisions];
     const made = all.find(({ value }) => !submittedValues.includes(value));
     if (made === undefined) continue;
-    const what = `${labelOf(configuration, node)} goes on with ${formatProposal(made, ballotText)}`;
+    const what = `${labelOf(configuration, node)} uses ${formatProposal(made, ballotText)}`;
     const text = `${what}, which no client submitted`;
     return { property: 'validity', text };
   }
