@@ -106,7 +106,7 @@ export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory)
   elementById('judged').textContent = [
     'Checked up to this event.',
     ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
-    ...(isLater ? ['A later event violates one of them.'] : []),
+    ...(isLater ? ['A later event violates one of these properties.'] : []),
     ...(verdict.stuck === null ? [] : [`Not decided yet: ${verdict.stuck}.`]),
   ].join(' ');
   const sentences = propertySentencesOf(verdict.checked);

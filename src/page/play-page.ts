@@ -42,24 +42,24 @@ export class PlayPage {
     const undo = (): unknown => this.#playground.undo();
     startPage(
       [
-        ['Enter', 'play the next step of the scenario, or deliver the chosen message', () => this.#continue()],
+        ['Enter', 'play the next step of the scenario, or deliver the selected message', () => this.#continue()],
         [' ', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
         ['u', 'undo the last move', () => this.#act(undo)],
-        ['U', 'redo what was undone', () => this.#act(() => this.#playground.redo())],
+        ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
         ['j ArrowDown', 'next message', () => this.#chooseMessage(this.#message + 1)],
         ['k ArrowUp', 'previous message', () => this.#chooseMessage(this.#message - 1)],
-        ['x Backspace', 'drop the chosen message', () => this.#play(this.#chosenMessage?.dropCommand)],
-        ['2', 'duplicate the chosen message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
+        ['x Backspace', 'drop the selected message', () => this.#play(this.#chosenMessage?.dropCommand)],
+        ['2', 'duplicate the selected message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
         [
           'a',
-          'deliver all of this type to this receiver',
+          'deliver all messages of this type to this receiver',
           () => this.#play(this.#chosenMessage?.deliverSameTypeCommand),
         ],
         ['D', 'drop all messages of this type', () => this.#play(this.#chosenMessage?.dropSameTypeCommand)],
-        ['p', 'propose a film as the chosen friend', () => elementById('film').focus()],
-        ['n', 'start the next ballot of the chosen friend', () => this.#playFriend('ballot')],
-        ['X', 'crash the chosen friend', () => this.#playFriend('crash')],
-        ['r', 'restart the chosen friend from its disk', () => this.#playFriend('restart')],
+        ['p', 'propose a film as the selected friend', () => elementById('film').focus()],
+        ['n', 'start the next ballot of the selected friend', () => this.#playFriend('ballot')],
+        ['X', 'crash the selected friend', () => this.#playFriend('crash')],
+        ['r', 'restart the selected friend from disk', () => this.#playFriend('restart')],
         ['y', 'show why this film was chosen', () => elementById('why').toggleAttribute('open')],
       ],
       ({ command, friend, row, act }) => {

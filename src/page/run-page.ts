@@ -49,7 +49,7 @@ export class RunPage {
     this.#recorded = runStoryOf(records, { fromMs });
     this.#story = this.#recorded;
     const { preset } = this.#recorded.feed.cluster;
-    if (preset === null) throw new Error('the recording does not begin with its run');
+    if (preset === null) throw new Error('the recording does not begin with a description of the run');
     this.#configuration = preset.configuration;
     document.title = `${preset.title} – paxos-tui`;
     elementById('title').textContent = preset.title;
@@ -78,13 +78,13 @@ export class RunPage {
       ['g Home', 'to the first event', () => this.go(0)],
       ['G End', 'to the last event', () => this.go(this.#story.rows.length - 1)],
       ['m', 'replay from here, or pause', () => this.#replay()],
-      ['h', 'hide what comes next, to let others guess it', () => this.#hideFuture()],
+      ['h', 'hide what comes next, so that an audience can guess it', () => this.#hideFuture()],
       ['y', 'show why this value was decided', () => this.#toggleCertificate()],
       ['v', 'show the violated property and its evidence', () => this.#goToViolation()],
-      ['X', 'what if the chosen node is killed now', () => this.#change('kill')],
-      ['r', 'what if the chosen node is restarted now', () => this.#change('restart')],
-      ['l', 'what if the chosen node is cut off now, or connected again', () => this.#cutOffOrHeal()],
-      ['V', 'change between the recorded run and yours', () => this.#switchBranch()],
+      ['X', 'what if the selected node is killed now', () => this.#change('kill')],
+      ['r', 'what if the selected node is restarted now', () => this.#change('restart')],
+      ['l', 'what if the selected node is cut off now, or reconnected', () => this.#cutOffOrHeal()],
+      ['V', 'switch between the recorded run and your what-if run', () => this.#switchBranch()],
     ];
   }
 
@@ -106,7 +106,7 @@ export class RunPage {
     if (message === undefined || !('ballot' in message)) return '';
     const ballot = diagramNames.ballotText(message.ballot);
     const [round, ...proposer] = ballot.split('.');
-    return `${ballot} is ballot ${round} of ${proposer.join('.')}; the highest wins.`;
+    return `Ballot ${ballot} means round ${round} of ${proposer.join('.')}; the highest ballot wins.`;
   }
 
   /**
@@ -233,7 +233,7 @@ export class RunPage {
     );
     this.#branch = { story, changes, firstRow };
     this.#show(story, firstRow);
-    notice.textContent = 'From here on, this page computes what happens instead.';
+    notice.textContent = 'From here on, this page simulates the run with your change.';
   }
 
   /**

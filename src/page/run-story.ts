@@ -60,7 +60,7 @@ const copyKey = (key: MessageKey, to: NodeId): string => `${messageKeyText(key)}
 /** Creates the data for a run. Rows of events before `fromMs` or `fromEvent` are left out. */
 export function runStoryOf(records: readonly TraceRecord[], { fromMs = 0, fromEvent = 0 } = {}): RunStory {
   const [run] = records;
-  if (run?.kind !== 'run') throw new Error('the recording does not begin with its run');
+  if (run?.kind !== 'run') throw new Error('the recording does not begin with a description of the run');
   const raise = (error: unknown): never => {
     throw error;
   };

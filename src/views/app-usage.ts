@@ -7,28 +7,28 @@ type CommandUsage = { readonly syntax: string; readonly description: string };
 /** Arguments are in capitals. For KEY and ACCOUNT, the completion offers names that the user has typed before. */
 export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] } = {
   kv: [
-    { syntax: 'put KEY VALUE', description: 'sets a value' },
-    { syntax: 'get KEY', description: 'reads it' },
-    { syntax: 'delete KEY', description: 'removes it' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets it to NEW if it is OLD, which may be (none)' },
-    { syntax: 'append KEY TEXT', description: 'adds text at its end' },
+    { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
+    { syntax: 'get KEY', description: 'reads the value of KEY' },
+    { syntax: 'delete KEY', description: 'removes KEY' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; OLD may be (none)' },
+    { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
-    { syntax: 'say TEXT', description: 'sends a message, like any line that is not a command' },
+    { syntax: 'say TEXT', description: 'sends a message; so does any line that is not a command' },
     { syntax: 'history COUNT', description: 'shows the latest messages (default: 10)' },
   ],
   bank: [
-    { syntax: 'open ACCOUNT', description: 'opens an account without money in it' },
+    { syntax: 'open ACCOUNT', description: 'opens an empty account' },
     { syntax: 'balance ACCOUNT', description: 'shows how much money the account has' },
     { syntax: 'deposit ACCOUNT AMOUNT', description: "adds money from the bank's vault" },
     { syntax: 'withdraw ACCOUNT AMOUNT', description: 'returns money to the vault' },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
-    { syntax: 'total', description: 'adds up all accounts and the vault: always the same' },
+    { syntax: 'total', description: 'adds up all accounts and the vault; never changes' },
   ],
   register: [
     { syntax: 'read', description: 'reads the value' },
-    { syntax: 'write VALUE', description: 'sets it' },
-    { syntax: 'cas OLD NEW', description: 'sets it to NEW if it is OLD, which may be (none)' },
+    { syntax: 'write VALUE', description: 'sets the value' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; OLD may be (none)' },
   ],
   custom: [],
 };

@@ -48,7 +48,7 @@ function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutpu
     return {
       name,
       state: 'Failed',
-      text: `line ${lineIndex + 1} of ${label} is ${quoteValue(value)}, not ${quoteValue(expectedValue)}`,
+      text: `${label} printed ${quoteValue(value)} instead of ${quoteValue(expectedValue)} in line ${lineIndex + 1}`,
     };
   }
   const learners = liveLearners(view);
@@ -57,7 +57,7 @@ function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutpu
   if (learners.length < 2)
     return { name, state: 'OK', text: `${formatQuantity(learned.orderedLineCount, 'line')} of one learner` };
   const labels = formatList(learners.map(({ label }) => label));
-  return { name, state: 'OK', text: `${formatQuantity(shared, 'line')} alike at ${labels}` };
+  return { name, state: 'OK', text: `${formatQuantity(shared, 'line')} identical at ${labels}` };
 }
 
 function checkOnlyProposed(
@@ -76,7 +76,7 @@ function checkOnlyProposed(
     return {
       name,
       state: 'open',
-      text: `reports confirm ${orderedLineCount - unproposedValues.count} of ${orderedLineCount} learned values`,
+      text: `${orderedLineCount - unproposedValues.count} of ${orderedLineCount} learned values known to be proposed`,
     };
   }
   return {
@@ -115,13 +115,13 @@ export function notLearnedReason(view: ClusterView): string | null {
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));
   if (late.length > 0)
-    return `${formatList(late.map(({ label }) => label))} ${late.length === 1 ? 'is' : 'are'} to come`;
+    return `${formatList(late.map(({ label }) => label))} ${late.length === 1 ? 'has' : 'have'} not started`;
   const learners = liveLearners(view);
   if (learners.length === 0) return 'no learner is running';
   if (learnedValues.unsubmittedCount > 0)
     return (
-      `${formatQuantity(learnedValues.unsubmittedCount, 'value')} of ` +
-      `${totalValues(learnedValues)} still to be submitted`
+      `${learnedValues.unsubmittedCount} of ` +
+      `${formatQuantity(totalValues(learnedValues), 'value')} still to be submitted`
     );
   if (!learnedValues.hasLearnedLines) {
     const { acknowledgedCount, submittedCount } = learnedValues;

@@ -22,8 +22,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'Paxos',
     text:
-      'An algorithm by which computers agree although some of them crash. Leslie Lamport invented it, and named it ' +
-      'after a Greek island, whose parliament he made up to explain it.',
+      'An algorithm that lets computers agree even if some of them crash. Leslie Lamport invented it, explained it ' +
+      'with a made-up parliament on a Greek island, and named it after the island.',
     screenLocation: 'every run',
     searchWords: 'who invented Paxos, why is it called Paxos, where does the name come from',
   },
@@ -39,7 +39,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'header, and the key d',
+    screenLocation: 'header (the key d starts the next decree)',
   },
   {
     word: 'ballot',
@@ -60,32 +60,32 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'round',
     text:
-      'The first part of a ballot: 2 in 2.p1. With each new attempt, a proposer takes a higher round than any that ' +
-      'it has heard of.',
+      'The first part of a ballot: 2 in 2.p1. With each new attempt, a proposer picks a round higher than any ' +
+      'it has seen.',
     screenLocation: 'node table, column ballot',
     searchWords: 'who decides the ballot number, can a proposer use any number it wants',
   },
   {
     word: 'prepare',
     text:
-      'The question of a proposer in phase 1: will you promise my ballot, and what have you accepted so far? It ' +
-      'names no value yet.',
+      'The question that a proposer asks the acceptors in phase 1: will you promise my ballot, and what have you ' +
+      'accepted so far? It carries no value yet.',
     screenLocation: 'list of messages',
   },
   {
     word: 'promise',
     text:
       'The answer of an acceptor to a prepare (phase 1): it will reject every lower ballot, even after a ' +
-      'crash. It also reports the proposal that it accepted last, so that a value which may be chosen is ' +
+      'crash. It also reports the last proposal that it accepted, so that a value that may already be chosen is ' +
       'not overwritten.',
     screenLocation: 'node table, column promised',
   },
   {
     word: 'accept',
     text:
-      'The request of a proposer in phase 2 to accept a value: the one reported with the highest ballot, or ' +
-      'any value if no promise reported one. An acceptor that has promised no higher ballot accepts it, ' +
-      'which is its vote.',
+      'The request of a proposer in phase 2 to accept a value: the one that the promises reported with the highest ' +
+      'ballot, or any value if they reported none. An acceptor accepts it (votes for it) unless it has promised a ' +
+      'higher ballot.',
     screenLocation: 'node table, column accepted',
   },
   {
@@ -101,26 +101,26 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A ballot is pre-empted when an acceptor rejects it because of a promise to a higher ballot. The proposer ' +
       'gives the ballot up, waits for a moment, and tries again with a higher number.',
-    screenLocation: 'log, and preset duel',
+    screenLocation: 'event log of the preset duel',
   },
   {
     word: 'chosen',
     text:
-      'A value is chosen once a quorum has accepted it in one ballot, and that never changes. Nobody needs ' +
-      'to know it yet, since each acceptor knows only its own vote.',
+      'A value is chosen once a quorum has accepted it in one ballot, and that never changes. It is chosen even if ' +
+      'nobody knows it yet: each acceptor knows only its own vote.',
     screenLocation: 'header',
   },
   {
     word: 'decided',
     text:
       'A node has decided once it knows which value is chosen, because it counted a quorum of votes or was ' +
-      'told. Nodes decide at different times, but never different values.',
+      'told by another node. Nodes decide at different times, but never on different values.',
     screenLocation: 'node table, column decided',
   },
   {
     word: 'vote',
     text:
-      'An acceptor votes for a value when it accepts it in a ballot. A promise is no vote: it names no value, and ' +
+      'An acceptor votes for a value when it accepts it in a ballot. A promise is not a vote: it backs no value, and ' +
       'only rules out lower ballots.',
     screenLocation: 'node table, column accepted',
     searchWords: 'difference between a promise and a vote',
@@ -153,7 +153,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'acceptor',
     text:
-      'A node that promises and votes, and writes both to disk before it answers. Without its disk it must ' +
+      'A node that promises and votes, and writes both to disk before it answers. If its disk is gone, it must ' +
       'not vote again.',
     screenLocation: 'node table, a3 and others',
   },
@@ -174,28 +174,28 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'leader',
     text:
-      'The one proposer whose ballots the others do not disturb. It makes progress faster, and safety does ' +
-      'not depend on it: with two leaders, or none, nothing wrong is decided.',
-    screenLocation: 'node table of a log, mark L',
+      'The one proposer that starts ballots while the other proposers hold back. This speeds up progress, but safety ' +
+      'does not depend on it: with two leaders, or none, nothing wrong is decided.',
+    screenLocation: 'node table of a replicated log, mark L',
     searchWords: 'difference between a proposer and a leader',
   },
   {
     word: 'slot',
     text:
-      'A numbered place in a replicated log. An instance of Paxos chooses its command, perhaps in several ballots, ' +
-      'and replicas execute the slots in order.',
-    screenLocation: 'list of slots (4), in a log',
+      'A numbered place for one command in a replicated log. An instance of Paxos chooses the command, perhaps in ' +
+      'several ballots, and replicas execute the slots in order.',
+    screenLocation: 'list of slots (press 4) of a replicated log',
     searchWords: 'difference between a ballot and a slot',
   },
   {
     word: 'log',
     text: 'The list of commands that all replicas execute in the same order, one command in each slot.',
-    screenLocation: 'list of slots (4), in a log',
+    screenLocation: 'list of slots (press 4) of a replicated log',
   },
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'node table of a log, r0 and others',
+    screenLocation: 'node table of a replicated log, r0 and others',
   },
   {
     word: 'state machine',
@@ -207,19 +207,19 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data after a certain slot. It replaces the slots before, which can be deleted, and a replica ' +
-      'that was down for long starts from it.',
-    screenLocation: 'log of a replicated log',
+      'A copy of the data after a certain slot, which replaces all slots up to that one, so they can be deleted. A ' +
+      'replica that was down for a long time starts from a snapshot.',
+    screenLocation: 'event log of a cluster of replicas',
   },
   {
     word: 'heartbeat',
-    text: 'A message that the leader sends again and again, so that the others know that it is still there.',
-    screenLocation: 'list of messages of a log, at level debug',
+    text: 'A message that the leader sends regularly, so that the other nodes know that it is still running.',
+    screenLocation: 'list of messages of a replicated log, at level debug',
   },
   {
     word: 'pre-vote',
-    text: 'A replica that hears no leader asks the others whether they hear one, before it tries to become leader.',
-    screenLocation: 'list of messages of a log',
+    text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear a leader.',
+    screenLocation: 'list of messages of a replicated log',
   },
   {
     word: 'linearizable',
@@ -233,35 +233,35 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The number of decided slots that a replica has not executed yet. A replica that was down or cut off ' +
       'catches up, and its lag returns to 0.',
-    screenLocation: 'node table of a log, column lag',
+    screenLocation: 'node table of a replicated log, column lag',
   },
   {
     word: 'no-op',
     text:
-      'A command that does nothing. A new leader proposes it for slots that the old one left empty, since ' +
-      'replicas cannot execute what comes after a gap.',
+      'A command that does nothing. A new leader proposes it for slots that the old leader left empty, since ' +
+      'replicas cannot execute any slot after a gap.',
     screenLocation: 'list of slots (press 4), preset skip-slot',
   },
   {
     word: 'safe',
     text:
-      'No property of Paxos was violated so far: for example, no two nodes have decided different values. If the ' +
-      'checker lacks records, the header says "unknown" instead.',
+      'No property of Paxos was violated so far: for example, no two nodes have decided different values. If ' +
+      'records of the run are missing, the checker cannot tell, and the header says "unknown" instead.',
     screenLocation: 'header',
     searchWords: 'what does unknown mean',
   },
   {
     word: 'violated',
     text:
-      'A property of Paxos did not hold, such as "only one value is decided". The key v names it, and shows the ' +
-      'messages that prove it.',
+      'A property of Paxos did not hold, such as "only one value is decided". The key v shows the property and ' +
+      'the messages that prove the violation.',
     screenLocation: 'header',
   },
   {
     word: 'incarnation',
     text:
-      'One start of a node: after each restart the number is one higher. Messages name it, so that nobody ' +
-      'takes an old answer for a new one.',
+      'A number that counts the starts of a node: each restart makes it one higher. Messages carry it, so that ' +
+      'nobody mistakes an old answer for a new one.',
     screenLocation: 'page of a node (Enter)',
   },
   {
@@ -280,7 +280,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'p1a p1b p2a p2b',
     text:
       'Short names of the four messages of Paxos: prepare, promise, accept, accepted. The digit is the ' +
-      'phase; a is the request of a proposer, and b the answer of an acceptor.',
-    screenLocation: 'recordings of logs',
+      'phase; "a" marks the request of a proposer, and "b" the answer of an acceptor.',
+    screenLocation: 'recordings of replicated logs',
   },
 ];

@@ -120,7 +120,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
   const typed = parseJsonOrText(text);
   if (typeof typed === 'object' && typed !== null && !Array.isArray(typed)) {
     if ('type' in typed && typeof typed.type === 'string') return { ok: true, body: { ...typed } };
-    return requestRejected('The body of a request has a "type", such as {"type": "read"}.');
+    return requestRejected('The body of a request needs a "type", as in {"type": "read"}.');
   }
   const forms = requestSyntax(workload).join('; ');
   const [type = '', ...words] = text.trim().split(/\s+/);
@@ -129,7 +129,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
   if (names === undefined) {
     return requestRejected(
       `"${type}" is not a request of this ` +
-        `workload${didYouMean(type, Object.keys(fieldsByRequest[workload])) || `: ${forms}.`}`,
+        `workload${didYouMean(type, Object.keys(fieldsByRequest[workload])) || `. Choose from ${forms}.`}`,
     );
   }
   // The last field takes the rest of the line, including spaces.

@@ -94,30 +94,30 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'has no answer and sends its token again',
-  'election-silence': 'has received nothing from the election for a while and starts it again',
-  'announce-resend': 'has no answer and sends its announcement again',
+  'token-resend': 'got no answer and sends its token again',
+  'election-silence': 'has received no election message for a while and restarts the election',
+  'announce-resend': 'got no answer and sends its announcement again',
   'start-query': 'has received no START and asks for it',
   'request-due': 'sends its request',
-  'request-retry': 'has no answer and sends its request again',
-  'phase-resend': 'lacks answers and sends its message again',
+  'request-retry': 'got no answer and sends its request again',
+  'phase-resend': 'is still missing answers and sends its message again',
   'back-off': 'tries again with a higher ballot',
-  'decision-resend': 'lacks answers and sends the decision again',
-  'learn-query': 'knows no decision and asks for it',
-  'scout-resend': 'lacks promises and sends its prepare again',
-  'commander-resend': 'lacks votes and sends its accept again',
+  'decision-resend': 'is still missing answers and sends the decision again',
+  'learn-query': 'does not know the decision and asks for it',
+  'scout-resend': 'is still missing promises and sends its prepare again',
+  'commander-resend': 'is still missing votes and sends its accept again',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'no longer waits for answers to its pre-vote',
+  'pre-vote-timeout': 'stops waiting for answers to its pre-vote',
   'catch-up': 'asks whether it has missed a decision',
-  'snapshot-resend': 'has no answer and asks for the snapshot again',
-  'join-resend': 'has no answer and asks again to join',
-  'operation-retry': 'has no answer and sends its request again',
+  'snapshot-resend': 'got no answer and asks for the snapshot again',
+  'join-resend': 'got no answer and asks again to join',
+  'operation-retry': 'got no answer and sends its request again',
   'lane-due': 'sends its next request',
   'submit-due': 'sends the values that it has collected',
-  'submit-resend': 'has no answer and sends its values again',
+  'submit-resend': 'got no answer and sends its values again',
   'acceptor-probe': 'asks which acceptors are running',
-  lead: 'sends its next heartbeat, and resends messages without an answer',
+  lead: 'sends its next heartbeat, and resends unanswered messages',
   'acceptor-status': 'reports its status',
   learn: 'asks for the slots that it has missed',
 };
@@ -221,14 +221,14 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
     if (record.type === 'log-known') decided = Math.max(decided, record.decided - 1);
   }
   const parts = [promised, snapshot];
-  if (accepted >= 0) parts.push(`what it accepted up to slot ${accepted}`);
+  if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
   if (decided >= 0) parts.push(`decisions up to slot ${decided}`);
   const told = parts.flatMap((part) => part ?? []);
   return formatList(told.length === 0 && members !== null ? [members] : told);
 }
 
 /**
- * Describes a workload: "16 operations at a time, each of 64 bytes, 20 % of them reads", or "4 operations in 2 lanes".
+ * Describes a workload: "16 operations at a time, 64 bytes each, 20 % reads", or "4 operations in 2 lanes".
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {
@@ -237,7 +237,7 @@ export function workloadWords(workload: Workload): string {
   }
   const { operations, outstanding, bytes, readsPercent } = workload;
   const many = operations === null ? '' : `${operations} operations, `;
-  return `${many}${outstanding} at a time, each of ${bytes} bytes, ${readsPercent} % of them reads`;
+  return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent} % reads`;
 }
 
 /** Returns the nodes of these member ids, without duplicates. */

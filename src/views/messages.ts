@@ -232,7 +232,7 @@ class MessageFold implements MessagesView {
     const ballot = answeredBallot(message);
     const own = this.ballots.get(receiver);
     if (ballot === null || own === undefined || ballot.node !== receiver || own.decree !== message.decree) return null;
-    return compareBallots(ballot, own.ballot) < 0 ? `its ballot is already ${this.ballotText(own.ballot)}` : null;
+    return compareBallots(ballot, own.ballot) < 0 ? `receiver is already at ${this.ballotText(own.ballot)}` : null;
   }
 
   #foldProcess(record: ProcessRecord): void {
@@ -309,14 +309,14 @@ class LateLogMessages {
   /** Returns the reason why the message came too late, or null if it may still matter. */
   lateMessageReason({ node, effects }: StepRecord, message: Message, ballotText: BallotFormatter): string | null {
     if (message.type === 'client-reply') {
-      return effects.some(({ type }) => type === 'respond') ? null : 'the request was answered before';
+      return effects.some(({ type }) => type === 'respond') ? null : 'the request was already answered';
     }
     const ballot = answeredLogBallot(message);
     const own = this.own.get(node);
     if (ballot === null || own === undefined || nodeOfMemberId(ballot.node) !== node) return null;
     const order = compareBallots(ballot, own.ballot);
-    if (order < 0) return `its ballot is already ${ballotText(own.ballot)}`;
-    return order === 0 && own.isOver ? `its ballot ${ballotText(own.ballot)} was pre-empted` : null;
+    if (order < 0) return `receiver is already at ${ballotText(own.ballot)}`;
+    return order === 0 && own.isOver ? `ballot ${ballotText(own.ballot)} was pre-empted` : null;
   }
 }
 

@@ -5,7 +5,7 @@ import { TurningPointFold } from './diagram/turning-points.js';
 import { createEventLog } from './sentences/event-log.js';
 
 /** Examples for error messages and help. */
-export const momentExamples = '2.0s, slot 7, 1.p2, event 92 or words of the log';
+export const momentExamples = '2.0s, slot 7, 1.p2, event 92 or text from the event log';
 
 /**
  * Returns the number of the event that `moment` describes (from 1), or null.

@@ -161,7 +161,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
 /** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
 function clientProgressText({ client }: NodeView): string {
   if (client === null) return '';
-  if (client.invokedOperations === 0) return 'asked for nothing yet';
+  if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
   const last = client.answeredOperations === 0 ? '' : `, last answer ${shortOperation(client.lastResult)}`;
   return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;

@@ -76,7 +76,7 @@ export function slotOutcome(run: DecidingRun): readonly Outcome[] {
     lastDecidedSlot === null
       ? run.chosenProposal === null
         ? 'no slot decided yet'
-        : 'slot 0 is chosen; nobody knows'
+        : 'slot 0 chosen, not yet learned'
       : `${formatThousands(lastDecidedSlot + 1)} ${lastDecidedSlot === 0 ? 'slot' : 'slots'} decided`;
   return [leaderOutcome(run), { text: slots, tone: 'accent' }];
 }
@@ -100,8 +100,7 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The header has no room to say why. The acceptor's page explains it.
-  const noSpare =
-    cluster.preset?.storage === 'disk' ? 'losing a disk is unsafe now' : 'losing an acceptor is unsafe now';
+  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe if a disk is lost' : 'unsafe if an acceptor is lost';
   return [
     ...slotOutcome(run),
     { text: `learned ${learned}`, tone: 'accent' },
@@ -123,7 +122,7 @@ function courseChecksOutcome({ cluster }: ShownRun): Outcome {
 
 function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {
   const { answeredOperations, invokedOperations, hadFaults } = traffic;
-  const requests = `${formatThousands(answeredOperations)} of ${formatThousands(invokedOperations)} requests over`;
+  const requests = `${formatThousands(answeredOperations)} of ${formatThousands(invokedOperations)} requests done`;
   return [
     { text: cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
     { text: requests, tone: 'accent' },

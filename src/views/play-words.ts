@@ -37,7 +37,7 @@ export function timerActionText(words: string): string {
     case 'back-off':
       return `try a ballot above ${ballot}`;
     case 'learn-query':
-      return 'ask all for the decision';
+      return 'ask everyone for the decision';
     case 'request-retry':
       return 'ask the proposer again';
     case 'decision-resend':

@@ -73,9 +73,9 @@ export function problemOfRules(configuration: ClusterLayout, rules: readonly Fau
     const stranger = [from, to].find((node) => node !== null && !nodes.includes(node)) ?? null;
     if (stranger !== null) return unknownNodeText(stranger);
     if (delayMinMs > delayMaxMs) {
-      return `a delay names its shorter bound first, and this one goes from ${delayMinMs} to ${delayMaxMs} ms`;
+      return `invalid delay from ${delayMinMs} to ${delayMaxMs} ms: write the smaller number first`;
     }
-    if (delayMaxMs > delayLimitMs) return `a delay is at most an hour, and this one is ${delayMaxMs} ms`;
+    if (delayMaxMs > delayLimitMs) return `a delay of ${delayMaxMs} ms is too long: the limit is one hour`;
   }
   return null;
 }
@@ -86,8 +86,8 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
   const stranger = all.find((node) => !nodes.includes(node));
   if (stranger !== undefined) return unknownNodeText(stranger);
   const twice = all.find((node, index) => all.indexOf(node) < index);
-  if (twice !== undefined) return `${labelOf(configuration, twice)} can be in one group of a partition only`;
-  return groups.length === 1 ? 'a partition has at least two groups' : null;
+  if (twice !== undefined) return `${labelOf(configuration, twice)} cannot be in two groups of a partition`;
+  return groups.length === 1 ? 'a partition needs at least two groups' : null;
 }
 
 /**
@@ -95,19 +95,19 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
  */
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
-  if (nth < 1) return `expected the number of a message, from 1, found ${nth}`;
+  if (nth < 1) return `expected a message number of 1 or more, found ${nth}`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
   const label = labelOf(configuration, node);
   const verb = point === 'before-send' ? 'sends' : 'gets';
-  if (able.length === 0) return `nobody in this cluster ${verb} a message of the type ${messageName(on)}`;
+  if (able.length === 0) return `no node in this cluster ${verb} ${messageName(on)} messages`;
   if (!roles.some((role) => able.includes(role))) {
     const others = formatList(able.map((role) => `${role}s`));
-    return `${label} never ${verb} a message of the type ${messageName(on)}: only ${others} do`;
+    return `${label} never ${verb} ${messageName(on)} messages: only ${others} do`;
   }
   if (point === 'torn-persist' && roles.every((role) => role === 'client')) {
-    return `${label} is a client and keeps nothing on disk, so no write of it can be torn`;
+    return `${label} is a client and keeps nothing on disk, so it cannot have a torn write`;
   }
   return null;
 }
@@ -173,13 +173,13 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   decrees: {
     findProblem: problemOfValue,
     toInput: unchangedText,
-    workloadProblem: 'a load is for clients of replicas: this cluster decides single values',
+    workloadProblem: 'a load needs a replicated log, but this cluster decides single values',
   },
   log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'a load is for clients of replicas: to submit a value here, press p',
+    workloadProblem: 'an atomic broadcast cannot run a load: press p to submit a value',
   },
 };
 
@@ -190,15 +190,15 @@ export const clientDownText = (configuration: ClusterLayout, client: NodeId | nu
 function problemOfValue(value: string): string | null {
   if (value === '') return 'an empty value cannot be proposed';
   const bytes = utf8Encoder.encode(value).length;
-  return bytes > valueBytesMax ? `a value has at most ${valueBytesMax} bytes, and this one has ${bytes}` : null;
+  return bytes > valueBytesMax ? `the value is too long: ${bytes} bytes, the limit is ${valueBytesMax}` : null;
 }
 
 function problemOfOperation(operation: string): string | null {
   if (operation === '') return 'an empty operation cannot be proposed';
-  if (/[\n\r]/.test(operation)) return 'an operation is one line, and this one has several';
+  if (/[\n\r]/.test(operation)) return 'an operation must be a single line';
   const { length } = operation;
   if (length <= operationLengthMax) return null;
-  return `an operation has at most ${operationLengthMax} characters, and this one has ${length}`;
+  return `the operation is too long: ${length} characters, the limit is ${operationLengthMax}`;
 }
 
 function problemOfRole(

@@ -165,13 +165,13 @@ export function runCostLines({ messagesPerRequest, answers, shownByAll }: RunCos
     row('', ['median', '95 %', '99 %', 'longest']),
     row('until the answer', times(answers)),
     ...(shownByAll === null ? [] : [row('until all nodes show it', times(shownByAll))]),
-    `messages between nodes for each request: ${messagesPerRequest}`,
+    `messages between nodes per request: ${messagesPerRequest}`,
   ];
 }
 
 /** Describes the cost in one sentence, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `; all nodes showed a value after ${time(shownByAll)}`;
-  return `answers took ${time(answers)}${spread}; ${messagesPerRequest} messages between nodes for each request`;
+  const spread = shownByAll === null ? '' : `; a new value was visible on all nodes after ${time(shownByAll)}`;
+  return `answers took ${time(answers)}${spread}; ${messagesPerRequest} messages between nodes per request`;
 }

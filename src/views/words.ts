@@ -32,9 +32,8 @@ export const formatQuantity = (count: number, noun: string): string => `${count}
 /** Says why a leader does not propose a change of the members yet. */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
-  const them = isOne ? 'it' : 'them';
   const until = `${operation} waits until ${isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`}`;
-  return `${until}: without ${them} the new members could not decide anything`;
+  return `${until}: otherwise the new members would have no quorum`;
 }
 
 /**

@@ -33,7 +33,9 @@ describe('the walk through a scenario is printed', () => {
     const { code, stdout } = await runHere('play', scenario);
     expect(await runHere('play', 'one-value-is-chosen')).toMatchObject({ code, stdout });
     expect(code).toBe(0);
-    expect(stdout).toMatch(/a\s+quorum:\s+from\s+this\s+moment\s+x\s+is\s+CHOSEN,\s+for\s+good/);
+    expect(stdout.replace(/\s+/g, ' ')).toContain(
+      'a quorum, have accepted it in the same ballot: from this moment x is CHOSEN, for good',
+    );
     expect(stdout).toMatch(/Safety holds: no property was violated\.\n$/);
   });
 

@@ -46,7 +46,7 @@ describe('who is there and who leads', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
       'members add 3:0123… remove 1 waits until enough of replica 2 and replica 3 answer: ' +
-        'without them the new members could not decide anything',
+        'otherwise the new members would have no quorum',
     ]);
   });
 

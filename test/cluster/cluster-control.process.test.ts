@@ -28,7 +28,7 @@ describe('what a user can do to the cluster', () => {
     };
     expect(await propose('', null, null)).toBe('an empty value cannot be proposed');
     expect(await propose('x'.repeat(70_000), null, null)).toMatch(
-      /^a value has at most \d+ bytes, and this one has 70000$/,
+      /^the value is too long: 70000 bytes, the limit is \d+$/,
     );
     expect(await propose('red', 1, null)).toBe('a1 is not a proposer');
     expect(await propose('red', 0, 4)).toBe('l4 is not a client');

@@ -28,7 +28,7 @@ describe('faults of a running cluster', () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'memory' });
     expect(await cluster.request({ type: 'disk-lies', node: at(1), lies: true })).toEqual({
       ok: false,
-      reason: 'a1 has no disk that could lie: storage is memory',
+      reason: 'a1 has no disk that could lie: this run keeps its data in memory',
     });
     await cluster.request({ type: 'kill', node: at(1) });
     await seen.until(processEvent(1, 'exited'));
@@ -101,7 +101,7 @@ describe('faults of a running cluster', () => {
       'planned by the preset: a partition into {p0} and {a1} at 1 ms',
       'planned by the preset: the end of the partition at 2 ms',
       'planned by the preset: a cut from p0 to a1 at 3 ms',
-      'planned by the preset: a crash of a2, torn-persist of prepare number 1 at 4 ms',
+      'planned by the preset: a crash of a2 at torn-persist of prepare number 1 at 4 ms',
       'planned by the preset: a lying disk for a3 at 5 ms',
     ]);
   });

@@ -100,7 +100,7 @@ describe('what is refused, in one sentence', () => {
     [
       'a damaged line in the middle',
       [...lines.slice(0, 3), lines[3]?.slice(0, 30), ...lines.slice(4)].join('\n'),
-      'FILE:4: expected a record in JSON, got a damaged line',
+      'FILE:4: the line is damaged: expected a record in JSON',
     ],
     [
       'a value out of range',
@@ -112,7 +112,11 @@ describe('what is refused, in one sentence', () => {
       [...lines.slice(0, 2), lines[2]?.replace('"type":"persist"', '"type":"shred"')].join('\n'),
       expect.stringMatching(/^FILE:3: effects\.0\.type: expected .*, got "shred"$/),
     ],
-    ['a second run', `${lines[0]}\n${lines[1]}\n${lines[0]}\n`, 'FILE:3: a second run begins here'],
+    [
+      'a second run',
+      `${lines[0]}\n${lines[1]}\n${lines[0]}\n`,
+      'FILE:3: a second run begins here, but a recording holds only one',
+    ],
   ])('%s', async (_, text, reason) => {
     expect(await reasonOf(write(text ?? ''))).toEqual(reason);
   });

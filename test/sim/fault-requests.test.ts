@@ -91,7 +91,7 @@ describe('refusals', () => {
 
   test('memory has no disk that could lie', () => {
     const { ask } = start({ storage: 'memory' });
-    expect(ask(lie)).toEqual({ ok: false, reason: 'a1 has no disk that could lie: storage is memory' });
+    expect(ask(lie)).toEqual({ ok: false, reason: 'a1 has no disk that could lie: this run keeps its data in memory' });
   });
 });
 

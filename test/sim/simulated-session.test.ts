@@ -252,7 +252,7 @@ describe('requests', () => {
     ],
     [
       { type: 'propose', value: 'ä'.repeat(40_000), proposer: null, client: null },
-      'a value has at most 65432 bytes, and this one has 80000',
+      'the value is too long: 80000 bytes, the limit is 65432',
       [],
     ],
   ])('$1', async (wish, reason, before) => {

@@ -48,7 +48,7 @@ test('programs of the course are shown with their checks, killed, cut off and gi
   const terminal = openProgram(words, { columns: 120, rows: 44 });
   try {
     await terminal.until(/l1 +up .*\d+ learned/);
-    await terminal.until(/same order +OK +\d+ lines alike at l1 and l2/);
+    await terminal.until(/same order +OK +\d+ lines identical at l1 and l2/);
     terminal.press(':kill a3\r');
     await terminal.until(/x ?a3 +killed/);
     terminal.press(':restart a3\r');

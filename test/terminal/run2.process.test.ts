@@ -84,7 +84,7 @@ function obeysKeys(): void {
     terminal.press('L0.1\r');
     await terminal.until(/loss 10 % on all links/);
     terminal.press('L20\r');
-    await terminal.until(/A loss is written as 20% or 0.2/);
+    await terminal.until(/A loss must be from 0 to 100%, such as 20% or 0.2/);
     terminal.press('\u001b');
     await terminal.untilNot(/Loss on all links:/);
     terminal.press('L0\r');

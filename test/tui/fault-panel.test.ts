@@ -36,7 +36,7 @@ describe('the panel', () => {
     expect(text).toMatch(/In force now\n › loss 20% on all links +loss 20%\n/);
     expect(text).toMatch(/cut from p0 to a3 +cut p0 -> a3\n/);
     expect(text).toMatch(/a4 will crash at accept number 1 from now, before its answer is on disk/);
-    expect(text).toMatch(/a2 has a lying disk now: a crash loses writes that it reports as durable/);
+    expect(text).toMatch(/a2 has a lying disk now: it confirms writes, but loses them in a crash/);
   });
 
   test('x takes the chosen fault away and stays where it was', () => {
@@ -79,7 +79,7 @@ describe('the panel', () => {
     const run = new FaultyRun();
     run.press('B', 'enter', 'ctrl-u').type('loss 20').press('enter');
     expect(run.state.overlay).toMatchObject({ type: 'input', text: 'loss 20' });
-    expect(footerRows(run.state, run.facts).join('\n')).toContain('A loss is written as 20% or 0.2, from 0 to 100%.');
+    expect(footerRows(run.state, run.facts).join('\n')).toContain('A loss must be from 0 to 100%, such as 20% or 0.2.');
     expect(run.press('esc').state.overlay?.type).toBe('faults');
     expect(run.press('esc').state.overlay).toBeNull();
   });

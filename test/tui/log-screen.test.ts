@@ -273,9 +273,7 @@ describe('a load', () => {
     const script = LogScript.whole();
     script.step(c4, { type: 'load', workload: usualLoad }, [], null);
     const feed = feedOf(script.records);
-    expect(textOf(stateAt(100, 30), feed)).toContain(
-      'c4: 16 at a time, each of 64 bytes, 20 % of them reads (b stops it)',
-    );
+    expect(textOf(stateAt(100, 30), feed)).toContain('c4: 16 at a time, 64 bytes each, 20 % reads (b stops it)');
     const [end] = press(stateAt(80, 24), factsOf(feed), 'b').commands;
     expect(end).toMatchObject({ request: { type: 'load', client: null, workload: null } });
   });

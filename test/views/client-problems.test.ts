@@ -38,9 +38,9 @@ describe('an operation', () => {
   test.each([
     ['put a 1', null, null],
     ['', null, 'an empty operation cannot be proposed'],
-    ['put a 1\nput a 2', null, 'an operation is one line, and this one has several'],
+    ['put a 1\nput a 2', null, 'an operation must be a single line'],
     ['x'.repeat(operationLengthMax), 3, null],
-    ['x'.repeat(operationLengthMax + 1), 3, 'an operation has at most 15900 characters, and this one has 15901'],
+    ['x'.repeat(operationLengthMax + 1), 3, 'the operation is too long: 15901 characters, the limit is 15900'],
     ['put a 1', 0, 'r0 is not a client'],
     ['put a 1', 9, 'there is no node 9 in this cluster'],
   ])('%#', (value, client, expected) => {
@@ -59,7 +59,7 @@ test('a load is for clients of a log', () => {
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
   expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe('a load needs at least one operation at a time');
-  expect(problem(ofDecrees, null, load)).toBe('a load is for clients of replicas: this cluster decides single values');
+  expect(problem(ofDecrees, null, load)).toBe('a load needs a replicated log, but this cluster decides single values');
 });
 
 test('a client that is not running is named', () => {

@@ -18,7 +18,7 @@ test.each<[HostedWorkloadName, string, string]>([
   ['lin-kv', 'reed 3', '"reed" is not a request of this workload; did you mean read?'],
   ['echo', '', 'A request is missing: echo ECHO.'],
   ['unique-ids', 'generate 5', 'Write it like this: generate.'],
-  ['echo', '{"echo": 5}', 'The body of a request has a "type", such as {"type": "read"}.'],
+  ['echo', '{"echo": 5}', 'The body of a request needs a "type", as in {"type": "read"}.'],
 ])('%s: "%s" is refused', (workload, text, reason) => {
   expect(parseRequest(workload, text)).toEqual({ ok: false, reason });
 });

@@ -105,14 +105,14 @@ describe('the three checks', () => {
     const run = new Run().beganBefore(l1).beganBefore(l2).submits('7', '7', '9');
     run.prints(l1, 1_000, '7', '9').prints(l2, 1_000, '7');
     expect(run.checks).toEqual([
-      'same order: OK (1 line alike at l1 and l2)',
+      'same order: OK (1 line identical at l1 and l2)',
       'only proposed: OK (2 of 2 learned values)',
       'all learned: open (l1 2, l2 1 of 3 values)',
     ]);
     run.prints(l1, 1_002, 'x').ends();
     expect(run.checks.map((check) => /: (\w+)/.exec(check)?.[1])).toEqual(['OK', 'open', 'open']);
     expect(new Run().beganBefore(l1).prints(l1, 1_000, '7').prints(l2, 1_000, '8').checks[0]).toBe(
-      'same order: Failed (line 1001 of l2 is "8", not "7")',
+      'same order: Failed (l2 printed "8" instead of "7" in line 1001)',
     );
   });
 
@@ -124,10 +124,10 @@ describe('the three checks', () => {
       'all learned: open (l1 0, l2 0 of 3 values)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');
-    expect(run.checks[0]).toBe('same order: OK (1 line alike at l1 and l2)');
+    expect(run.checks[0]).toBe('same order: OK (1 line identical at l1 and l2)');
     expect(run.checks[2]).toBe('all learned: open (l1 3, l2 1 of 3 values)');
     expect(run.prints(l2, 1, '9', '7').acknowledges(3).checks).toEqual([
-      'same order: OK (3 lines alike at l1 and l2)',
+      'same order: OK (3 lines identical at l1 and l2)',
       'only proposed: OK (3 of 3 learned values)',
       'all learned: OK (l1 3, l2 3 of 3 values)',
     ]);
@@ -139,13 +139,13 @@ describe('the three checks', () => {
 
   test('another order at one learner fails at once, with its first line', () => {
     const run = new Run().submits('7', '7', '9').prints(l1, 0, '7', '9', '7').prints(l2, 0, '7', '7');
-    expect(run.checks[0]).toBe('same order: Failed (line 2 of l2 is "7", not "9")');
+    expect(run.checks[0]).toBe('same order: Failed (l2 printed "7" instead of "9" in line 2)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('failed');
   });
 
   test('a value that nobody submitted so often is open while its report may come, and fails at the end', () => {
     const run = new Run().submits('7').prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
-    expect(run.checks[1]).toBe('only proposed: open (reports confirm 1 of 2 learned values)');
+    expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values known to be proposed)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('open');
     expect(run.ends().checks[1]).toBe('only proposed: Failed (1 value too many, such as "7")');
     expect(learnedExpectationState(run.view, 1000, 1000).state).toBe('failed');
@@ -154,7 +154,7 @@ describe('the three checks', () => {
 
   test('a value that is missing, or only planned, keeps the third one open, and it fails at the end', () => {
     const run = new Run().submits('7', '7').acknowledges(2).prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
-    expect(learnedExpectationState(run.view, 1, 1000).text).toBe('1 value of 3 still to be submitted');
+    expect(learnedExpectationState(run.view, 1, 1000).text).toBe('1 of 3 values still to be submitted');
     run.submits('9');
     expect(run.ends().checks[2]).toBe('all learned: Failed (l1 2, l2 2 of 3 values, "9" is missing)');
   });

@@ -23,10 +23,7 @@ describe('faults set by hand', () => {
 
   test.each([
     ['before-persist', 'a2 will crash at prepare number 2 from now, before its answer is on disk'],
-    [
-      'torn-persist',
-      'a2 will crash at prepare number 2 from now, when a part of its answer is on disk and the rest is not',
-    ],
+    ['torn-persist', 'a2 will crash at prepare number 2 from now, halfway through writing its answer to disk'],
     ['after-persist', 'a2 will crash at prepare number 2 from now, when its answer is on disk but not yet sent'],
     ['before-send', 'a2 will crash before it sends prepare number 2 from now'],
   ] as const)('a crash planned %s', (point, text) => {
@@ -40,8 +37,8 @@ describe('faults set by hand', () => {
     script.process(a2, { type: 'disk-lies', lies: true }).process(a2, { type: 'disk-lies', lies: false });
     expect(logOf(script).slice(-3)).toEqual([
       'a2 will not crash: the planned crash is cancelled',
-      'a2 has a lying disk now: a crash loses writes that it reports as durable',
-      'a2 has an honest disk again: everything that it reported as durable is written now',
+      'a2 has a lying disk now: it confirms writes, but loses them in a crash',
+      'a2 has an honest disk again: all confirmed writes are now really on disk',
     ]);
   });
 });

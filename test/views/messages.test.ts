@@ -167,7 +167,7 @@ describe('late messages', () => {
       fold(script.records).messages.find(({ to, message }) => to === p0 && message.type === 'promise'),
     ).toMatchObject({
       state: 'late',
-      stateDetail: 'its ballot is already 2.p0',
+      stateDetail: 'receiver is already at 2.p0',
     });
   });
 
@@ -254,7 +254,7 @@ describe('messages of a log', () => {
     script.hears(r0, late);
     expect(seen(script, 'slot-accepted')).toEqual([
       ['delivered', ''],
-      ['late', 'its ballot is already 3.r0'],
+      ['late', 'receiver is already at 3.r0'],
     ]);
   });
 
@@ -268,7 +268,7 @@ describe('messages of a log', () => {
     script.hears(r0, script.acts(r2, send([r0], vote('1.0'))));
     expect(seen(script, 'slot-accept')).toEqual([['delivered', 'rejected: promised 2.r2']]);
     expect(seen(script, 'slot-rejected')).toEqual([['delivered', '']]);
-    expect(seen(script, 'slot-accepted')).toEqual([['late', 'its ballot 1.r0 was pre-empted']]);
+    expect(seen(script, 'slot-accepted')).toEqual([['late', 'ballot 1.r0 was pre-empted']]);
   });
 
   test('are late where they answer a client again', () => {
@@ -278,7 +278,7 @@ describe('messages of a log', () => {
     script.hears(c4, script.acts(r1, send([c4], answer)));
     expect(seen(script, 'client-reply')).toEqual([
       ['delivered', ''],
-      ['late', 'the request was answered before'],
+      ['late', 'the request was already answered'],
     ]);
   });
 });

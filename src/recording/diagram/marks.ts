@@ -49,7 +49,7 @@ function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
     const isBrief = end - at > sameTypeMarksMax;
     brief.push(...marks.slice(at, isBrief ? at + sameTypeMarksMax - 1 : end));
     if (isBrief && type !== undefined)
-      brief.push({ type, text: `and ${end - at - sameTypeMarksMax + 1} more of these` });
+      brief.push({ type, text: `and ${end - at - sameTypeMarksMax + 1} more like this` });
     at = end;
   }
   return brief;

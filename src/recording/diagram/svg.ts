@@ -175,9 +175,9 @@ function legendElements(width: number, y: number): { readonly elements: readonly
   const entries = [
     { text: 'delivered', draw: (x: number, at: number) => legendArrow(x, at, 'delivered') },
     { text: 'lost', draw: (x: number, at: number) => legendArrow(x, at, 'lost') },
-    { text: 'arrival not in this picture', draw: (x: number, at: number) => legendArrow(x, at, 'unseen') },
-    { text: 'made durable: a promise', draw: (x: number, at: number) => legendBox('promise', x, at) },
-    { text: 'made durable: an acceptance', draw: (x: number, at: number) => legendBox('accept', x, at) },
+    { text: 'arrival not shown', draw: (x: number, at: number) => legendArrow(x, at, 'unseen') },
+    { text: 'stores a promise', draw: (x: number, at: number) => legendBox('promise', x, at) },
+    { text: 'stores an accepted value', draw: (x: number, at: number) => legendBox('accept', x, at) },
     { text: 'decided', draw: (x: number, at: number) => legendBox('decide', x, at) },
     { text: 'crash or pre-emption', draw: (x: number, at: number) => legendBox('crash', x, at) },
   ];
@@ -316,7 +316,7 @@ function tooltipOf({ message, deliveryOutcome, isDuplicate }: Arrow, ballotText:
     delivered: isDuplicate ? 'delivered again' : 'delivered',
     lost: 'lost',
     refused: 'refused',
-    unseen: 'not seen to arrive',
+    unseen: 'arrival not shown',
   };
   return `${messageWords(message, ballotText)}: ${outcome[deliveryOutcome]}`;
 }

@@ -102,7 +102,7 @@ function shortenActions(actions: readonly string[]): readonly string[] {
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
     // Texts that contain a list are not combined, since a list of lists would be unreadable.
     const isOfLists = rests.some((rest) => rest.includes(', '));
-    return isOfLists ? [kind + first, `and ${rests.length - 1} more of these`] : [kind + formatFirstValues(rests)];
+    return isOfLists ? [kind + first, `and ${rests.length - 1} more like this`] : [kind + formatFirstValues(rests)];
   });
 }
 
@@ -111,7 +111,7 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   if (turningPoint?.type === 'gap') {
     return [
       `${formatQuantity(turningPoint.skippedCount, 'event')} not drawn, ` +
-        'since too many came at once; press F to stop the diagram and see them',
+        'since too many came at once; press F to freeze the diagram and see them',
     ];
   }
   if (turningPoint !== null) return [turningPointWords(turningPoint, diagramNames)];
@@ -182,7 +182,7 @@ function messageAction(
     case 'client-reply':
       return `answers ${messageWords(message, ballotText).replace(/^client-reply /, '')}`;
     case 'redirect':
-      return message.leader === null ? 'knows no leader' : `names ${label(message.leader)} as the leader`;
+      return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
     case 'slot-prepare':
       return `prepares ${ballotText(message.ballot)} for all slots from ${message.from} on`;
     case 'slot-promise':
@@ -202,8 +202,8 @@ function messageAction(
       return `rejects ${ballotText(message.ballot)}: it promised ${ballotText(promised)} to ${whose}`;
     }
     case 'decisions':
-      if (message.proposals.length === 0) return `knows no decision from slot ${message.first} on`;
-      return `tells what is decided in ${slotWords(message.first, message.proposals.length)}`;
+      if (message.proposals.length === 0) return `knows of no decision for slot ${message.first} or later`;
+      return `sends what is decided in ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
       return `asks what is decided from slot ${message.from} on`;
     case 'json':

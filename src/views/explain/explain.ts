@@ -68,7 +68,7 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
       return [`${naming.label(record.node)} ignores a message from ${from}: ${refusalText(record, from)}.`];
     }
     case 'decree':
-      return [`Decree ${record.decree} is open: one more value to agree on, with ballots and votes of its own.`];
+      return [`Decree ${record.decree} is open: a new instance of Paxos, with its own ballots and votes.`];
     default:
       return [];
   }
@@ -87,7 +87,7 @@ export function explainManualMoves(
   return words.map(({ from, to, type }) => {
     switch (how) {
       case 'twice':
-        return `The ${type} from ${from} to ${to} is in flight twice: networks do that, and it must do no harm.`;
+        return `The ${type} from ${from} to ${to} is in flight twice: Paxos must tolerate duplicate messages.`;
       case 'nobody':
         return `${to} is not running: the ${type} from ${from} is lost.`;
       case 'held':
@@ -95,7 +95,7 @@ export function explainManualMoves(
       case 'waits':
         return `The ${type} from ${from} waits at ${to}.`;
       case 'put':
-        return `${/^a/.test(type) ? 'An' : 'A'} ${type} from ${from} to ${to} is sent by hand.`;
+        return `You inject ${/^a/.test(type) ? 'an' : 'a'} ${type} message from ${from} to ${to}.`;
       default:
         return unreachable(how);
     }
@@ -109,7 +109,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self} has lost the disk that recorded the promises, and no longer votes.`]
+      ? [`${self} has lost the disk with all earlier promises, and no longer votes.`]
       : [`${self} refuses: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
@@ -137,8 +137,8 @@ function explainStep(step: StepToExplain): string[] {
 }
 
 function refusalText({ reason }: RefusedDatagramRecord, from: string): string {
-  if (reason === 'not the disk of that seat') return `${from} has lost the disk that recorded the promises`;
-  return reason === 'not for this disk' ? 'it was sent to the disk that was lost' : reason;
+  if (reason === 'not the disk of that seat') return `${from} has lost the disk with all earlier promises`;
+  return reason === 'not for this disk' ? 'it is addressed to the old disk, which was lost' : reason;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
@@ -147,7 +147,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${step.label(record.node)} has lost the disk that recorded the promises, and votes all the same.`];
+    return [`${step.label(record.node)} has lost the disk with all earlier promises, but votes anyway.`];
   }
   switch (message.type) {
     case 'request':
@@ -166,8 +166,8 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
       return explainDecision(step, from, message);
     case 'decision-ack':
       return [
-        `${step.label(step.record.node)} hears that ${step.label(from)} knows the decision, and no ` +
-          'longer sends it there.',
+        `${step.label(step.record.node)} hears that ${step.label(from)} knows the decision, ` +
+          'and stops resending it.',
       ];
     case 'query':
       return explainQuery(step, from);

@@ -16,9 +16,9 @@ export type StepToExplain = Naming & {
 export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<NodeId>): string =>
   formatList([...nodes].sort((a, b) => a - b).map(label));
 
-/** Returns a text such as "2 of the 3 that make a quorum". */
+/** Returns a text such as "2 of the 3 needed for a quorum". */
 export const quorumProgressText = (count: number, { quorumSize }: VotingStatus): string =>
-  `${count} of the ${quorumSize} that make a quorum`;
+  `${count} of the ${quorumSize} needed for a quorum`;
 
 /**
  * Returns the value with the node that first submitted it, as in "Oppenheimer, Amy's value". The submitter is left out
@@ -36,12 +36,12 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => value))} ${chosenProposals.length === 1 ? 'is' : 'are'}`;
 
-/** Returns "knows what is chosen". If the node may be wrong, returns a text such as "takes A for chosen". */
+/** Returns "knows what is chosen". If the node may be wrong, returns "believes that A is chosen". */
 export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId): string {
   const held = statusBefore.clusterView.nodes.get(node)?.decidedProposal?.value;
   const isTrue =
     held === undefined ||
     statusBefore.isPaxosIntact ||
     (statusBefore.isChosen(held) && statusBefore.chosenProposals.length === 1);
-  return isTrue ? 'knows what is chosen' : `takes ${held} for chosen`;
+  return isTrue ? 'knows what is chosen' : `believes that ${held} is chosen`;
 }

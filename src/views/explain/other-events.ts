@@ -33,16 +33,17 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   const self = step.label(record.node);
   if (receiversOf(step.record, 'decision').length > 0) {
     return from === record.node
-      ? [`${self} ${knownDecisionText(step, record.node)} already: there is nothing left to propose.`]
-      : [`${self} ${knownDecisionText(step, record.node)}, and answers ${step.label(from)}'s ${value} with that.`];
+      ? [`${self} already ${knownDecisionText(step, record.node)}: there is nothing left to propose.`]
+      : [
+          `${self} ${knownDecisionText(step, record.node)}, and sends ${step.label(from)} the decision ` +
+            `instead of proposing ${value}.`,
+        ];
   }
   if (statusBefore.hasLearned(record.node)) {
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [
-      `${self} has lost the disk that recorded the used ballots, and no longer proposes: no ballot may be used twice.`,
-    ];
+    return [`${self} has lost the disk and might use a ballot twice, so ${self} no longer proposes.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
@@ -61,7 +62,7 @@ function explainNewBallot(step: StepToExplain): string[] {
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
   const asking = `${self} picks ballot ${ballot}, never used before, and asks ${nodeNames(step, asked)} to promise it`;
-  return [`${asking} (phase 1). No value is named yet.`];
+  return [`${asking} (phase 1). A prepare carries no value.`];
 }
 
 export function explainTimer(step: StepToExplain, timer: Timer): string[] {
@@ -75,7 +76,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'back-off':
       return [`${self} ${retryText(step)}.`, ...explainNewBallot(step)];
     case 'phase-resend':
-      if (timer.repeating === 'decision') return [`${self} tells ${others('decision')} again what is chosen.`];
+      if (timer.repeating === 'decision') return [`${self} sends the decision to ${others('decision')} again.`];
       if (timer.repeating === 'prepare') {
         return [
           `${self} sends the same prepare again to ${others('prepare')}, who did not answer: a ` +
@@ -89,11 +90,11 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'decision-resend':
       return [`${self} sends the decision again to ${others('decision')}, who did not acknowledge it.`];
     case 'learn-query':
-      return [`${self} knows no decision yet, and asks ${others('query')} what was decided.`];
+      return [`${self} does not know the decision yet, and asks ${others('query')} what was decided.`];
     case 'request-due':
     case 'request-retry':
       return hasEffect(step.record, 'failover')
-        ? [`${self} gives up on a proposer that does not answer and asks another one.`]
+        ? [`${self} gets no answer from the proposer, and asks another one.`]
         : [
             `${self} got no answer, and asks again.`,
             ...(persistsRecord(step.record, 'round') ? explainNewBallot(step) : []),
@@ -118,7 +119,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ${step.ballotText(tally.ballot)}`;
-  return `${left}: a proposer may always do this, and votes for that ballot still count`;
+  return `${left}, which a proposer may do at any time; the votes for that ballot still count`;
 }
 
 export function explainDecision(
@@ -147,15 +148,15 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and tells ${who}.`];
   const inquiry = persistsRecord(step.record, 'round')
-    ? [`${self} has restarted and may have forgotten a decision: a new ballot shows whether anything was chosen.`]
+    ? [`${self} may have forgotten a decision in the restart, and starts a ballot to see if a value was chosen.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${self} knows no decision, and answers ${who} with the last vote of ${self}: one vote is not a decision.`,
+      `${self} does not know the decision, and sends ${who} only ${self}'s last vote, which is not a decision.`,
       ...inquiry,
     ];
   }
-  return [`${self} knows no decision either, and does not answer ${who}.`, ...inquiry];
+  return [`${self} does not know the decision either, and does not answer ${who}.`, ...inquiry];
 }
 
 /** Explains what the disk still contains after a restart, and what is lost. */
@@ -166,8 +167,8 @@ export function explainRestart(step: StepToExplain): string[] {
   const self = step.label(record.node);
   if (!input.canVote) {
     return [
-      `${self} restarts with an empty disk: all promises of ${self} are forgotten, and a vote now could break one. ` +
-        `So ${self} may no longer vote or propose.`,
+      `${self} restarts with an empty disk and has forgotten all promises, so a vote could break one. ` +
+        `${self} may no longer vote or propose.`,
     ];
   }
   const { decree } = step.statusBefore;
@@ -180,19 +181,17 @@ export function explainRestart(step: StepToExplain): string[] {
   if (gone.length > 0) {
     return [
       `${self} restarts with ${what}, and has forgotten ${formatList(gone)}.`,
-      `The others do not know this, and still rely on what ${self} had sent them.`,
+      `The other nodes do not know this, and still rely on what ${self} had sent them.`,
     ];
   }
-  const why = `${self} wrote this to disk before sending it, so everything that the others received is still true`;
+  const why = `${self} wrote to disk before answering, so the other nodes can still rely on those answers`;
   return [`${self} restarts with ${what}${kept.length === 0 ? '' : `: ${why}`}.`, ...explainUsedRound(step, self)];
 }
 
 function explainUsedRound({ record: { input } }: StepToExplain, self: string): string[] {
   const used = input.type === 'boot' ? input.recovered.findLast(({ type }) => type === 'round') : undefined;
   if (used?.type !== 'round') return [];
-  return [
-    `Round ${used.round} is on disk, too. The next ballot of ${self} has a higher round: no ballot is used twice.`,
-  ];
+  return [`Round ${used.round} is on disk, too. ${self} will use a higher round next, so no ballot is used twice.`];
 }
 
 function durableStateTexts(
@@ -217,13 +216,13 @@ export function explainProcessEvent(
     case 'exited': {
       const tally = statusBefore.progressByProposer.get(subject);
       const lost =
-        tally === undefined ? '' : `, such as the answers counted for ballot ${naming.ballotText(tally.ballot)}`;
+        tally === undefined ? '' : `, including the answers received for ballot ${naming.ballotText(tally.ballot)}`;
       return [`${self} crashes and loses everything that is not on disk${lost}.`];
     }
     case 'paused':
-      return [`${self} is paused: messages to ${self} wait.`];
+      return [`${self} is paused: messages to ${self} are queued.`];
     case 'resumed':
-      return [`${self} resumes, and first reads the messages that waited.`];
+      return [`${self} resumes, and first reads the queued messages.`];
     default:
       return [];
   }
@@ -257,7 +256,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'rejected':
       return `${to} does not learn of the higher ballot, and asks again when a timer fires`;
     case 'decision':
-      return `what is chosen stays chosen; ${to} may ask for it`;
+      return `the value stays chosen, and ${to} can ask for it later`;
     default:
       return 'a timer sends the message again if a node still needs it';
   }

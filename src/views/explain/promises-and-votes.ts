@@ -23,12 +23,12 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   const self = step.label(record.node);
   const sender = step.label(from);
   const tally = statusBefore.progressByProposer.get(record.node);
-  const bound = `${sender} must keep the promise all the same.`;
-  if (tally === undefined) return [`${self} has no open ballot: this promise does not count.`];
+  const bound = `${sender} must still keep the promise.`;
+  if (tally === undefined) return [`${self} has no ballot in progress: this promise does not count.`];
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
     return [
-      `This promise is for the old ballot ${step.ballotText(ballot)} and does not count: ${self} is at ${now} by now.`,
+      `This promise is for the old ballot ${step.ballotText(ballot)} and does not count: ${self} is now at ${now}.`,
     ];
   }
   if (tally.phase === 'backing off') {
@@ -37,11 +37,11 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over') return [`${self} knows what is chosen and needs no promise. ${bound}`];
     const harm = statusBefore.isPaxosIntact ? ', which does no harm' : '';
-    const late = accepted === null ? '' : ` The report of ${accepted.value} comes too late${harm}.`;
+    const late = accepted === null ? '' : ` The vote for ${accepted.value} that it reports comes too late${harm}.`;
     return [`${self} has a quorum and is in phase 2: ${sender}'s promise is not needed. ${bound}${late}`];
   }
   if (tally.promisedBy.includes(from)) {
-    return [`${self} has counted ${sender}'s promise already: promises are counted by sender, so a copy adds nothing.`];
+    return [`${self} has counted ${sender}'s promise already: each acceptor counts only once.`];
   }
   const report = accepted === null ? [] : [{ reporter: from, proposal: accepted }];
   const now = {
@@ -61,8 +61,8 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof = `nothing was accepted, so nothing was chosen below ${step.ballotText(ballot)}`;
-    return [`${self} has a quorum and no value to propose${statusBefore.isPaxosIntact ? `: ${proof}` : ''}.`];
+    const proof = `no promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
+    return [`${self} has a quorum, but no value to propose${statusBefore.isPaxosIntact ? `: ${proof}` : ''}.`];
   }
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
   const count =
@@ -92,7 +92,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
     return [quorum, `None of them reports a value, so ${free}.${truth}`];
   }
   const { proposal, reporter } = highest;
-  const several = proposalsInPromises.length > 1 ? 'The report with the highest ballot counts: ' : '';
+  const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters: ' : '';
   const reporters = nodeNames(
     step,
     proposalsInPromises
@@ -102,7 +102,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   const who = several === '' ? step.label(reporter) : reporters;
   const verb = who.includes(' and ') ? 'report' : 'reports';
   const reported = `${several}${who} ${verb} ${proposal.value}, accepted in ${step.ballotText(proposal.ballot)}.`;
-  const may = `${self} cannot rule out that it is chosen already`;
+  const may = `${self} cannot rule out that this value is already chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
   const comma = value === proposal.value ? '' : ',';
   const notOwn = own === null || own === proposal.value ? '' : `${comma} and not ${self}'s own ${own}`;
@@ -121,11 +121,11 @@ export function explainAccepted(
   const ballot = step.ballotText(proposal.ballot);
   const told = receiversOf(step.record, 'decision');
   if (statusBefore.hasLearned(record.node)) {
-    const hint = told.length === 0 ? '' : ` ${self} tells ${nodeNames(step, told)}, who may not know the decision yet.`;
-    return [`${self} ${knownDecisionText(step, record.node)} already.${hint}`];
+    const hint = told.length === 0 ? '' : ` ${self} tells ${nodeNames(step, told)}, who may not know it yet.`;
+    return [`${self} already ${knownDecisionText(step, record.node)}.${hint}`];
   }
   if (heard.includes(from)) {
-    return [`${self} has counted ${sender}'s vote already: votes are counted by sender, so a copy adds nothing.`];
+    return [`${self} has counted ${sender}'s vote already: each acceptor counts only once.`];
   }
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
@@ -160,7 +160,7 @@ export function explainRejected(
   const higher = step.ballotText(promised);
   if (tally !== undefined && hasEffect(step.record, 'preempted')) {
     return [
-      `${self} hears that ${sender} has promised the higher ballot ${higher} and rejects ${step.ballotText(ballot)}.`,
+      `${self} hears that ${sender} rejected ${step.ballotText(ballot)} after promising the higher ballot ${higher}.`,
       explainPreemption(step, tally),
     ];
   }
@@ -179,7 +179,7 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
 /** Says in brackets why a ballot is higher than another one of the same round. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  return ` (the round is the same, and ${step.label(higher.node)} comes after ${step.label(lower.node)})`;
+  return ` (same round, and ${step.label(higher.node)} wins a tie with ${step.label(lower.node)})`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot }: BallotProgress): string {
@@ -220,20 +220,20 @@ export function explainPrepare(
   }
   const promise = `${self} promises ${what}: from now on ${self} must reject all lower ballots`;
   if (promised === null || promised.node === ballot.node) return [`${promise}.`, report];
-  const earlier = `even ${step.ballotText(promised)}, which ${self} had promised before`;
+  const earlier = `including ${step.ballotText(promised)}, which ${self} had promised before`;
   return [`${promise}, ${earlier}${sameRoundText(step, ballot, promised)}.`, report];
 }
 
 /** Explains what the promise reports about earlier votes, and whether the report is true. */
 function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null): string {
   const self = step.label(step.record.node);
-  if (accepted === null) return `${self} has accepted nothing so far and reports that.`;
+  if (accepted === null) return `The promise reports that ${self} has accepted nothing so far.`;
   const truth = `${self} has accepted ${accepted.value} in ballot ${step.ballotText(accepted.ballot)}`;
   const told = findSentMessage(step.record, 'promise')?.accepted ?? null;
-  if (told === null) return `${truth}, and hides it: the promise reports nothing.`;
+  if (told === null) return `${truth}, but wrongly leaves this out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
-    return `${truth}, and must report it.`;
-  return `${truth}, and reports ${told.value}, accepted in ${step.ballotText(told.ballot)}, which is not true.`;
+    return `${truth}, and must report this in the promise.`;
+  return `${truth}, but falsely reports ${told.value}, accepted in ${step.ballotText(told.ballot)}.`;
 }
 
 export function explainAccept(
@@ -251,8 +251,8 @@ export function explainAccept(
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s accept of ${proposal.value}: ${why}.`,
-      `${rival} relies on what ${self} reported with that promise: a vote in a lower ballot would make ` +
-        'this report wrong.',
+      `That promise told ${rival} what ${self} had accepted so far: ` +
+        'a new vote in a lower ballot would make this untrue.',
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -260,14 +260,14 @@ export function explainAccept(
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;
   const despite = isBelow ? `, although ${self} has promised ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
-    return [`${self} claims to accept ${proposal.value} in ballot ${ballot}${despite}, but has no vote on disk.`];
+    return [`${self} claims to accept ${proposal.value} in ballot ${ballot}${despite}, but does not store the vote.`];
   if (!isVote) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write this to disk`;
     return [`${what}: a crash would make ${self} forget it.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}${despite}`;
-    return [`${what}, which is higher: a promise is broken.`, ...explainVoteCount(step, proposal)];
+    return [`${what}, which is higher: this breaks the promise.`, ...explainVoteCount(step, proposal)];
   }
   const forgotten = statusBefore.forgottenPromises.get(record.node);
   if (forgotten !== undefined && compareBallots(forgotten, proposal.ballot) >= 0) {
@@ -280,7 +280,7 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : `, which ${self} had not promised: accepting a ballot promises it, too`;
+    : `, which ${self} had not promised: a vote also counts as a promise`;
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -305,16 +305,16 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const [other] = others;
     if (other === undefined || chosen !== null)
       return [`${votes} in ${ballot}; a value needs ${quorumSize} to be chosen.`];
-    const already = `${other.value} is chosen, in ${step.ballotText(other.ballot)}`;
-    if (isPaxosIntact) return [`${votes} in ${ballot}. There will never be ${quorumSize}: ${already}.`];
-    return [`${votes} in ${ballot}; with ${quorumSize} a second value would be chosen: ${already}.`];
+    const already = `${other.value} was already chosen in ${step.ballotText(other.ballot)}`;
+    if (isPaxosIntact) return [`${votes} in ${ballot}. This ballot will never get ${quorumSize} votes: ${already}.`];
+    return [`${votes} in ${ballot}; with ${quorumSize} votes, a second value would be chosen: ${already}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
-    const again = `what was chosen in ${step.ballotText(chosen.ballot)} is chosen again`;
+    const again = `the value chosen in ${step.ballotText(chosen.ballot)} is chosen again`;
     return [
       `${who} ${voters.length === 1 ? 'is' : 'are'} a quorum in ${ballot}, too: ` +
-        `${again}${isPaxosIntact ? ', and nothing else can be' : ''}.`,
+        `${again}${isPaxosIntact ? ', and no other value can ever be chosen' : ''}.`,
     ];
   }
   if (others.length > 0) {
@@ -323,7 +323,7 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     return [`${who} ${are} a quorum in ${ballot}: ${value} is CHOSEN, too, although ${earlier}. Agreement is broken.`];
   }
   const isAlone = voters.length === 1;
-  const what = `${who} ${isAlone ? 'has' : 'have'} accepted it in one ballot${isAlone ? ', and is' : ','} a quorum`;
+  const what = `${who}, a quorum, ${isAlone ? 'has accepted it' : 'have accepted it in the same ballot'}`;
   const knowledge = isAlone ? '' : ', although nobody knows it yet';
   return [`${what}: from this moment ${value} is CHOSEN${isPaxosIntact ? ', for good' : ''}${knowledge}.`];
 }

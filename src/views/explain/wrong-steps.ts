@@ -44,13 +44,13 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const self = step.label(record.node);
   const what = `${self} believes that ${value} is chosen in ballot ${step.ballotText(ballot)}`;
   const heard = `${votesText(step, voters)}: ${quorumProgressText(voters.length, statusBefore)}`;
-  const why = message?.type === 'promise' ? ' A promise reports one vote, not a decision.' : '';
-  return [`${what} after ${heard}. That proves nothing.${why}`];
+  const why = message?.type === 'promise' ? ' A promise reports only a single vote, not a decision.' : '';
+  return [`${what}, but has ${heard}. That proves nothing.${why}`];
 }
 
 function votesText(step: StepToExplain, voters: readonly NodeId[]): string {
   if (voters.length === 0) return 'no vote for it';
-  return `the ${voters.length === 1 ? 'vote' : 'votes'} of ${nodeNames(step, voters)}`;
+  return `only the ${voters.length === 1 ? 'vote' : 'votes'} of ${nodeNames(step, voters)}`;
 }
 
 /**
@@ -88,7 +88,7 @@ function explainWrongPromise(step: StepToExplain, from: NodeId, message: Message
   const sender = step.label(from);
   if (message?.type === 'rejected') return [`${self} counts ${sender}'s rejection as a promise.`];
   if (message?.type !== 'promise' || isSameBallot(message.ballot, ballot)) return [];
-  return [`${self} counts ${sender}'s promise, which is for ${step.ballotText(message.ballot)}.`];
+  return [`${self} counts ${sender}'s promise, although it is for another ballot, ${step.ballotText(message.ballot)}.`];
 }
 
 function explainIgnoredPromise(
@@ -103,9 +103,9 @@ function explainIgnoredPromise(
   const reported = `${step.label(highest.reporter)} reports ${value}, accepted in ${step.ballotText(ballot)}`;
   const bound = reports.length > 1 ? ', the highest ballot that was reported' : '';
   return [
-    `${self} has a quorum of promises, and ${reported}${bound}: it may be chosen ` +
+    `${self} has a quorum of promises, and ${reported}${bound}: this value may be chosen ` +
       `already, so ${self} must propose ${value}.`,
-    `${self} proposes ${proposal.value} all the same.`,
+    `Instead, ${self} proposes ${proposal.value}.`,
   ];
 }
 
@@ -117,7 +117,7 @@ function explainUnsavedBallot(step: StepToExplain, input: Input): string[] | nul
   const self = step.label(step.record.node);
   const ballot = step.ballotText(prepare.ballot);
   return [
-    `${self} asks for promises of ballot ${ballot}, but does not write this ballot to disk: ` +
+    `${self} asks for promises for ballot ${ballot}, but does not write this ballot to disk: ` +
       `after a crash, ${self} may use the same ballot again.`,
   ];
 }
@@ -131,7 +131,7 @@ function explainSecondValue(step: StepToExplain, input: Input): string[] | null 
   const ballot = step.ballotText(first.ballot);
   const self = step.label(step.record.node);
   return [
-    `${self} repeats its accept with ${accept.proposal.value} in place of ${first.value}: two values in ${ballot}.`,
+    `${self} resends the accept with ${accept.proposal.value} instead of ${first.value}: ${ballot} now has two values.`,
   ];
 }
 
@@ -154,5 +154,7 @@ function explainFalseDecision(step: StepToExplain, from: NodeId, message: Messag
   const { value } = message.proposal;
   if (statusBefore.isChosen(value)) return null;
   const truth = statusBefore.chosenProposals.length === 0 ? 'nothing is' : chosenValuesText(statusBefore);
-  return [`${step.label(record.node)} believes ${step.label(from)} that ${value} is chosen; ${truth}.`];
+  return [
+    `${step.label(record.node)} believes ${step.label(from)}'s claim that ${value} is chosen, but ${truth} chosen.`,
+  ];
 }

@@ -110,13 +110,13 @@ export function parseOneNode(verb: string, words: readonly string[], names: Name
 
 export function noSuchNodeText(word: string, names: NamedNodes): string {
   if (names.length === 0) return 'No node is known yet: the run is still starting.';
-  if (word === '->' || word === '|' || word === 'of') return `"${word}" is not understood here.`;
+  if (word === '->' || word === '|' || word === 'of') return `Expected a node, found "${word}".`;
   const present = nodeRoles.filter((role) => names.some((name) => name.roles.includes(role)));
   const plurals = present.map((role) => `${role}s`);
   const known = [...names.map(({ label }) => label), ...plurals];
   // If the word looks like the label of a node, the error message lists the existing labels instead of a similar name.
   const hint = /^[a-z]?\d+$/.test(word) ? '' : didYouMean(word, [...plurals, 'all']);
-  return `There is no node ${word}${hint === '' ? `: ${nodeRangesText(known)}.` : hint}`;
+  return `There is no node ${word}${hint === '' ? `. Choose from ${nodeRangesText(known)}.` : hint}`;
 }
 
 /** Shortens labels with the same letter to a range, as in "p0 to p2, a3 to a5, acceptors, ...". */
@@ -132,7 +132,7 @@ function nodeRangesText(names: readonly string[]): string {
 
 /** Parses one or more message types, also in the plural. They are returned in the order of `messageTypes`. */
 function parseMessageTypes(words: readonly string[], names: NamedNodes): ParseResult<readonly RuleMessageType[]> {
-  if (words.length === 0) return requestRejected('A type of message is missing after "of", such as promise.');
+  if (words.length === 0) return requestRejected('Expected a message type after "of", such as promise.');
   if (hasHostedNodes(names)) return parsedValue([...new Set(words)].map((word) => `json:${word}` as const));
   const found = new Set<PaxosMessageType>();
   for (const word of words) {
@@ -157,7 +157,7 @@ export const messageTypeNamed = (word: string): PaxosMessageType | null =>
 
 export function unknownTypeText(word: string): string {
   const hint = didYouMean(word, messageTypes);
-  return `There is no message ${word}${hint === '' ? `: ${messageTypes.join(', ')}.` : hint}`;
+  return `There is no message type ${word}${hint === '' ? `. Choose from ${messageTypes.join(', ')}.` : hint}`;
 }
 
 /** Returns the words for the affected links and message types. The text is empty for all links and types. */

@@ -177,7 +177,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     planText: ({ crash }, label) =>
       crash === null
         ? `no crash of ${label}`
-        : `a crash of ${label}, ${crash.point} of ${crash.on} number ${crash.nth}`,
+        : `a crash of ${label} at ${crash.point} of ${crash.on} number ${crash.nth}`,
     nodeTableText: 'will crash',
     panelLines: [
       [
@@ -198,19 +198,19 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       fault: { type: 'disk-lies', lies: true },
       verb: 'lie',
       has: 'a lying disk',
-      effect: 'a crash loses writes that it reports as durable',
+      effect: 'it confirms writes, but loses them in a crash',
     },
     off: {
       fault: { type: 'disk-lies', lies: false },
       verb: 'honest',
       has: 'an honest disk',
-      effect: 'everything that it reported as durable is written now',
+      effect: 'all confirmed writes are now really on disk',
     },
     breaksPaxos: true,
-    panelSentence: 'A crash loses data that was written. This breaks Paxos.',
+    panelSentence: 'A crash loses confirmed writes. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
-      if (storage === 'memory') return `${label} has no disk that could lie: storage is memory`;
+      if (storage === 'memory') return `${label} has no disk that could lie: this run keeps its data in memory`;
       return lies && configuration.clients.includes(node) ? `${label} is a client and keeps nothing on disk` : null;
     },
   }),
@@ -313,7 +313,7 @@ const plannedCrashText = ({ point, on, nth }: Crash): string =>
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
   'before-persist': (which) => `at ${which}, before its answer is on disk`,
-  'torn-persist': (which) => `at ${which}, when a part of its answer is on disk and the rest is not`,
+  'torn-persist': (which) => `at ${which}, halfway through writing its answer to disk`,
   'after-persist': (which) => `at ${which}, when its answer is on disk but not yet sent`,
   'before-send': (which) => `before it sends ${which}`,
 };
@@ -329,8 +329,10 @@ function parsePlannedCrash(
   const where = crashPointByWord[point];
   if (where === undefined) {
     const all = crashPointWords.join(', ');
-    if (point === '') return requestRejected(`At which point? One of ${all}.`);
-    return requestRejected(`"${point}" is not a crash point${didYouMean(point, crashPointWords) || `: ${all}.`}`);
+    if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
+    return requestRejected(
+      `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,
+    );
   }
   const type = messageTypeNamed(on);
   if (type === null) {
@@ -338,7 +340,7 @@ function parsePlannedCrash(
   }
   if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
     return requestRejected(
-      `At which of these messages? Write 1 for the first, 2 for the second; found "${more ?? nth}".`,
+      `Expected a number (1 for the first such message, 2 for the second), found "${more ?? nth}".`,
     );
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

@@ -54,7 +54,7 @@ export function parseFault(text: string, names: NamedNodes, crashOf: (node: Node
     case 'duplicate':
     case 'reorder': {
       const ratio = parseRatio(words[0] ?? '');
-      if (ratio === null) return requestRejected(ratioExpectedText(`What to ${verb}`));
+      if (ratio === null) return requestRejected(ratioExpectedText(`The share of messages to ${verb}`));
       return parseLinkFault({ kind: verb, ratio }, words.slice(1), names);
     }
     case 'burst':
@@ -111,7 +111,7 @@ function effectCommandText(harm: Exclude<FaultEffect, { kind: 'hold' }>): string
   }
 }
 
-export const ratioExpectedText = (what: string): string => `${what} is written as 20% or 0.2, from 0 to 100%.`;
+export const ratioExpectedText = (what: string): string => `${what} must be from 0 to 100%, such as 20% or 0.2.`;
 
 function parseLinkFault(harm: FaultEffect, words: readonly string[], names: NamedNodes): ParseResult<LinkFault> {
   const place = parseLinksAndTypes(words, names);
@@ -134,12 +134,12 @@ function parseLoss(words: readonly string[], names: NamedNodes): ParseResult<Fau
 function parseBurst(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   const [first = '', ...rest] = words;
   const enterRatio = parseRatio(first);
-  if (enterRatio === null) return requestRejected(ratioExpectedText('The share of messages that begin a burst'));
+  if (enterRatio === null) return requestRejected(ratioExpectedText('The chance that a burst begins'));
   let burst = { enterRatio, ...burstLossDefaults };
   while (rest[0] === 'leave' || rest[0] === 'lose') {
     const [word, amount = ''] = rest.splice(0, 2);
     const ratio = parseRatio(amount);
-    if (ratio === null) return requestRejected(ratioExpectedText(`What follows "${word}"`));
+    if (ratio === null) return requestRejected(ratioExpectedText(`The number after "${word}"`));
     burst = word === 'leave' ? { ...burst, leaveRatio: ratio } : { ...burst, lossRatio: ratio };
   }
   return parseLinkFault({ kind: 'burst', burst }, rest, names);
@@ -149,14 +149,14 @@ function parseDelay([amount = '', ...place]: readonly string[], names: NamedNode
   const [, low, high = low] = /^(\d{1,6})(?:ms)?(?:-(\d{1,6}))?(?:ms)?$/.exec(amount) ?? [];
   const [minMs, maxMs] = [Number(low), Number(high)];
   if (low === undefined || minMs > maxMs || maxMs > delayMaxMs) {
-    return requestRejected(`A delay is written as 100ms or 80-120ms, up to ${delayMaxMs}ms.`);
+    return requestRejected(`Write a delay as 100ms or 80-120ms; the limit is ${delayMaxMs}ms.`);
   }
   return parseLinkFault({ kind: 'delay', minMs, maxMs }, place, names);
 }
 
 function parseCut(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   if (words.includes('of'))
-    return requestRejected('A cut stops messages of all types. For one type write loss 100% FROM -> TO of TYPE.');
+    return requestRejected('A cut stops messages of all types. For one type, write "loss 100% FROM -> TO of TYPE".');
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))
     return requestRejected('Cut what? Write "cut p0 -> a3", or "cut a4".');
@@ -174,14 +174,14 @@ function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fau
     if (!isPlace && didYouMean(first, messageTypes) !== '') return requestRejected(unknownTypeText(first));
     return parseLinkFault({ kind: 'hold' }, place, names);
   }
-  if (place.includes('of')) return requestRejected('Write the types only once: before the links, or after "of".');
+  if (place.includes('of'))
+    return requestRejected('Name the message types only once: before the nodes, or after "of".');
   return parseLinkFault({ kind: 'hold' }, [...place, 'of', ...types], names);
 }
 
 function parsePartition(text: string, names: NamedNodes): ParseResult<Fault> {
   const sides = partitionGroupsIn(text);
-  if (sides === null)
-    return requestRejected('A partition is two groups or more with | between: partition p0 a3 | p1 a4 a5.');
+  if (sides === null) return requestRejected('Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".');
   const groups = [];
   for (const side of sides) {
     const group = parseNodes(side, names);

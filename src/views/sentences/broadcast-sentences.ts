@@ -49,10 +49,11 @@ function inputSentence(
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : `restarts as incarnation ${incarnation}`;
   const role = label(record.node).charAt(0);
-  if (role === 'c') return info(`${starts} with a new session: values that it submits again count as new ones`);
-  if (role === 'l') return info(`${starts} and prints all values again, from the first one on`);
+  if (role === 'c')
+    return info(`${starts} with a new session: if it submits a value again, that counts as a new value`);
+  if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
-    return warning(`${starts} with another disk: it may have forgotten promises, so its votes do not count`);
+    return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
   }
   const held = recoveredLogWords(
     recovered.filter((each) => !isSingleDecreeRecord(each)),
@@ -77,7 +78,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `learns the acceptors of this run: ${names}, each with its disk; ${quorums.phase2} are a quorum`;
+      const text = `learns the acceptors of this run and their disk ids: ${names}; ${quorums.phase2} are a quorum`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:
@@ -113,5 +114,5 @@ export function printedLinesSentence(
 function acknowledgedValuesSentence({ effects }: StepRecord): Sentence | null {
   const { length } = effects.filter(({ type }) => type === 'respond');
   if (length === 0) return null;
-  return debug(`learns that ${formatQuantity(length, 'value')} of its own ${length === 1 ? 'is' : 'are'} decided`);
+  return debug(`learns that ${length} of its values ${length === 1 ? 'is' : 'are'} decided`);
 }

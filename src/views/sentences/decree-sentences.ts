@@ -63,7 +63,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       // The timer restarts the election only if the step does more than set the next timer. Otherwise the election is
       // still in progress or already over.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
-        ? info('has received nothing from the election for a while: starts it again')
+        ? info('has received no election message for a while: restarts the election')
         : null;
     case 'propose': {
       const where = input.proposer === null ? '' : ` at ${label(input.proposer)}`;
@@ -104,7 +104,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
   const last = new Map<string, string>();
   for (const record of recovered) {
     if (!isSingleDecreeRecord(record)) last.set(record.type, logRecordWords(record, ballotText));
-    else if (record.type === 'round') last.set(record.type, `round ${record.round} (its next ballot is higher)`);
+    else if (record.type === 'round') last.set(record.type, `round ${record.round} (its next round will be higher)`);
     else if (record.type === 'promised') last.set(record.type, `promised ${ballotText(record.ballot)}`);
     else last.set(record.type, `${record.type} ${formatProposal(record.proposal, ballotText)}`);
   }
@@ -127,7 +127,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       // Only the sentence of the leader is at level info, since all other nodes receive the same message.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`${label(effect.node)} does not acknowledge the token: skips it`);
+      return warning(`skips ${label(effect.node)}, which does not acknowledge the token`);
     case 'preempted':
       return info(
         `${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}: waits, then tries a higher ballot`,
@@ -143,7 +143,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'submit':
       return info(`submits ${effect.value} to ${label(effect.proposer)}`);
     case 'failover':
-      return info(`${label(effect.from)} does not answer: asks ${label(effect.to)} instead`);
+      return info(`asks ${label(effect.to)} instead of ${label(effect.from)}, which does not answer`);
     case 'ignored':
       return warning(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`);
     case 'persist':
@@ -369,7 +369,7 @@ function rejectionText(
 ): string {
   const { label, ballotText } = context;
   const what = input.type === 'message' ? messageWords(input.message, ballotText) : ballotText(ballot);
-  const order = promised.round === ballot.round ? ', which is higher: same round, higher node' : '';
+  const order = promised.round === ballot.round ? ' (same round, but the higher node id wins)' : '';
   const why = `it has promised ${ballotText(promised)} to ${label(promised.node)}${order}`;
   return `rejects ${what} of ${formatNodes(to, label)}: ${why}`;
 }

@@ -117,7 +117,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       if (input.type !== 'message') return resent;
       const sender = label(input.from);
       if (input.message.type === 'redirect') {
-        return once('asks', `${receivers} ${sender}`, `asks ${receivers}, which ${sender} names as the leader`);
+        return once('asks', `${receivers} ${sender}`, `asks ${receivers}, the leader according to ${sender}`);
       }
       if (input.message.type !== message.type) return resent;
       const leader = message.type === 'submit' ? 'the leader' : receivers;
@@ -139,7 +139,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
         ? `tells ${receivers} who the members are`
-        : `lets ${receivers} join: it gets the log now, and a vote as soon as it is a member`;
+        : `lets ${receivers} join: ${receivers} gets the log now, and may vote once it is a member`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -153,7 +153,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       );
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
-        : `asks ${names} to store the acceptors of this run, each with its current disk`;
+        : `asks ${names} to store the list of this run's acceptors and their disk ids`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -183,20 +183,21 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   const sentences: Sentence[] = [];
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
-    const why = adopted.length === 1 ? 'its value may be decided' : 'their values may be decided';
+    const values = adopted.length === 1 ? 'the value' : 'the values';
     sentences.push(
-      info(`must propose ${slots(adopted)} again at ${ballot}, as accepted in ${[...from].join(', ')}: ${why} already`),
+      info(
+        `must propose ${slots(adopted)} again at ${ballot}: ` +
+          `${values} accepted in ${[...from].join(', ')} may be decided already`,
+      ),
     );
   }
   if (holes.length > 0) {
-    const reported = logTracker.lacksRule ? '' : 'no acceptor reported a value there, and ';
-    const why = `${reported}later slots have to wait for it`;
+    const reported = logTracker.lacksRule ? '' : 'no promise reported a value, and ';
+    const why = `${reported}a gap would block later slots`;
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    sentences.push(
-      info(`fills ${slots(fillers)} with ${noOps(fillers)}, so that a change for later slots takes effect`),
-    );
+    sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}, so that the membership change takes effect`));
   }
   for (const { decree, proposal } of own) {
     sentences.push(debug(`proposes slot ${decree} at ${ballot}: ${slotValueText(proposal.value, context)}`));
@@ -270,8 +271,8 @@ function slotValueText(
   return formatBatch(value, ({ session, sequence, operation }) => {
     const client = logTracker.clientOf(session);
     const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
-    const once = logTracker.lacksRule ? '' : ': it is executed once';
-    const again = earlier === null ? '' : ` (the command of slot ${earlier} again${once})`;
+    const once = logTracker.lacksRule ? '' : '; executed only once';
+    const again = earlier === null ? '' : ` (same command as in slot ${earlier}${once})`;
     return `${client === null ? '' : `${label(client)} `}${operationText(operation)}${again}`;
   });
 }
@@ -290,7 +291,7 @@ export function membersSentence(
     label,
   );
   const who = `the members are ${names}, with quorums of ${quorums.phase1} in phase 1 and ${quorums.phase2} in phase 2`;
-  const text = number === 0 ? who : `from slot ${from} on ${who}; the earlier members decide the slots below`;
+  const text = number === 0 ? who : `from slot ${from} on ${who}; the old members still decide the earlier slots`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
@@ -333,7 +334,7 @@ const snapshotText = ({
   readonly history: number;
   readonly installed: boolean;
 }): string =>
-  `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} (history ${formatDigest(history)})`;
+  `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} (history hash ${formatDigest(history)})`;
 
 // Sentences about protocol events and counts. Nodes report these instead of steps at the coarser trace levels.
 
@@ -393,7 +394,7 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const work =
     `${formatQuantity(steps, 'step')}, ${formatQuantity(received, 'message')} in, ` +
     `${sent} out, ${formatQuantity(syncs, 'sync')}`;
-  const harm = lost + refused === 0 ? '' : `, ${lost} lost by faults, ${refused} refused`;
+  const harm = lost + refused === 0 ? '' : `, ${lost} lost to injected faults, ${refused} refused`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
   return debug(`since its start: ${work}${harm}${operations}`);
 }

@@ -19,29 +19,29 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       // Port 0 stands for a hosted program, which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(`restarts as incarnation ${subjectIncarnation}`);
-      const disk = event.canVote ? `disk ${event.disk}` : `disk ${event.disk}, not the disk with which it voted`;
+      const disk = event.canVote ? `disk ${event.disk}` : `disk ${event.disk}, but it voted with a different disk`;
       return debug(`is ready on port ${event.port} with ${disk}`);
     }
     case 'paused':
-      return warning('is paused: its messages wait');
+      return warning('is paused: messages to it are queued');
     case 'resumed':
-      return info('resumes and handles the messages that waited');
+      return info('resumes and handles the queued messages');
     case 'ending':
       return info(event.how === 'kill' ? 'is killed (SIGKILL)' : 'is asked to stop');
     case 'exited': {
       if (event.crashPoint !== null) return warning(formatExit(event));
       if (event.expected) return info(`has ended (${formatExit(event)})`);
-      if (event.signal !== null) return warning(`was ended by something else: ${formatExit(event)}`);
+      if (event.signal !== null) return warning(`was killed by an unexpected signal: ${formatExit(event)}`);
       const words = event.stderrTail === '' ? '' : `: ${event.stderrTail}`;
       return warning(`exited with code ${event.code ?? 'unknown'}${words}`);
     }
     case 'reporting':
-      return info(`reports from now on, at port ${event.port} with disk ${event.disk}`);
+      return info(`now reports to the dashboard (port ${event.port}, disk ${event.disk})`);
     case 'not-reporting':
       if (event.how === 'not yet')
-        return info('has not reported yet: a running node looks for a dashboard every second');
-      if (event.how === 'left') return info('was stopped in its terminal, after its last report');
-      return warning('no longer reports: it has ended, or the connection is lost');
+        return info('is not connected yet (running nodes look for a dashboard every second)');
+      if (event.how === 'left') return info('was stopped in its own terminal, and has reported all its events');
+      return warning('no longer reports to the dashboard: it has exited, or the connection is lost');
   }
 }
 
@@ -53,7 +53,7 @@ export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node:
   const { fate, delayMs, message } = record;
   const from = label(message.from);
   if (fate === 'lost') return debug(`does not receive a message from ${from}: it was lost`);
-  if (fate === 'delayed') return debug(`receives a message from ${from} ${delayMs} ms late`);
+  if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
   if (fate === 'held') return debug(`holds a message from ${from} until you release it`);
   return debug(`receives a message from ${from} twice`);
 }
@@ -113,8 +113,8 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string): string {
 }
 
 const lossBurstText = ({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string =>
-  `loses ${formatPercent(lossRatio)} of ${what} in bursts: ${formatPercent(enterRatio)} ` +
-  `begin one, ${formatPercent(leaveRatio)} end it`;
+  `loses ${formatPercent(lossRatio)} of ${what} during bursts ` +
+  `(chance per message: ${formatPercent(enterRatio)} to start a burst, ${formatPercent(leaveRatio)} to end it)`;
 
 const delayRangeText = (min: number, max: number): string => (min === max ? `${min}` : `${min} to ${max}`);
 

@@ -77,7 +77,7 @@ function bootSentence(
   { record, logTracker, ballotText }: LogSentenceContext,
 ): Sentence {
   const restarts = `restarts as incarnation ${incarnation}`;
-  const wasRunning = 'was already running before its first report';
+  const wasRunning = 'was already running when this dashboard attached';
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
     if (isStateDump(record)) return info(wasRunning);
@@ -85,7 +85,7 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} with another disk: it may have forgotten promises, so it has no vote until it is added again`,
+      `${restarts} with a different disk: it may have forgotten promises, so it cannot vote until it is added again`,
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
@@ -116,7 +116,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `has executed this command of ${label(from)} before: does not execute it again, and repeats the answer`;
+  const text = `has executed this command of ${label(from)} before, so it only repeats the answer`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -153,9 +153,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
     case 'ignored':
       return leadershipSentence(effect, logContext);
     case 'suspect':
-      return warning(`suspects ${label(effect.node)}, which has been silent for a while`);
+      return warning(`suspects that ${label(effect.node)} is down: no message from it for a while`);
     case 'failover': {
-      const text = `${label(effect.from)} does not answer: asks ${label(effect.to)} instead`;
+      const text = `asks ${label(effect.to)} instead of ${label(effect.from)}, which does not answer`;
       return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
     }
     case 'invoke':
@@ -193,7 +193,7 @@ function clientReplySentence(
 
 /** Describes the answer to a read. Only a leader's first such sentence explains why it may answer. */
 function readServedSentence(index: Slot, { record, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'from the initial state' : `from the state after slot ${index - 1}`;
+  const state = index === 0 ? 'using the initial state' : `using the state after slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule ? '' : ': a quorum has confirmed that it still leads';
   return info(`answers a read ${state}${why}`);

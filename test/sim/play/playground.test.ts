@@ -46,8 +46,8 @@ const clusters = fc.constantFrom(
 /** What is told of steps that no correct node takes. */
 const blames = new RegExp(
   [
-    'although .* promised|takes .* for chosen|does not write|hides it|which is not so|is broken|as if it|believes',
-    'two values|not heard enough|proposes .* all the same|accepts nothing:|, and without ',
+    'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks the promise|as if it|believes',
+    'two values|not heard enough|Instead, .* proposes|accepts nothing:|, and without ',
   ].join('|'),
 );
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;

@@ -62,7 +62,7 @@ test('a timer is described by what the node does when it fires', () => {
     'r0 sends its next heartbeat.',
     'r1 has received nothing from a leader for a while.',
     'c3 keeps waiting.',
-    'c3 has no answer and sends its request again.',
+    'c3 got no answer and sends its request again.',
   ]);
 });
 

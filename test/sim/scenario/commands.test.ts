@@ -53,7 +53,7 @@ describe('a fault is written as behind `:`, and read as version 0.1.0 wrote it',
   });
 
   test('a refusal has no full stop, since it becomes a part of a sentence', () => {
-    expect(failure('cut p0 -> a9').reason).toMatch(/^There is no node a9: .*[^.]$/);
+    expect(failure('cut p0 -> a9').reason).toMatch(/^There is no node a9\. Choose from .*[^.]$/);
   });
 });
 

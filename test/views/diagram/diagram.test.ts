@@ -181,7 +181,7 @@ describe('what a person reads', () => {
       'is answered: ok, twice',
     );
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
-    expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; and 3 more of these');
+    expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; and 3 more like this');
     const calm = telling('is answered: ok', 'asks for get k1', 'asks for get k2');
     expect(shortRowSentence(calm, diagramNames)).toBe(rowSentence(calm, diagramNames));
   });

@@ -127,12 +127,12 @@ describe('the election', () => {
   test('a silent neighbour is passed over, and an election that stops is repeated', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 p1 does not acknowledge the token: skips it');
+    expect(lastOf(script, 'warning')).toBe('p0 skips p1, which does not acknowledge the token');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
     script.step(p0, { type: 'timer', timer }, [send([p1], token(p0))], null);
-    expect(lastOf(script, 'info')).toBe('p0 has received nothing from the election for a while: starts it again');
+    expect(lastOf(script, 'info')).toBe('p0 has received no election message for a while: restarts the election');
   });
 });
 
@@ -177,7 +177,7 @@ describe('starts and ends', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts as incarnation 2; its disk held round 3 (its next ballot is ' +
+      'a2 restarts as incarnation 2; its disk held round 3 (its next round will be ' +
         'higher), promised 1.p0 and accepted 1.p0 = x',
     );
     script.restarts(a3, []);
@@ -199,7 +199,7 @@ describe('starts and ends', () => {
       'exited with code 1: out of memory',
       { expected: false, code: 1, signal: null, stderrTail: 'out of memory' },
     ],
-    ['warning', 'was ended by something else: SIGTERM', { expected: false, signal: 'SIGTERM' }],
+    ['warning', 'was killed by an unexpected signal: SIGTERM', { expected: false, signal: 'SIGTERM' }],
   ] as const)('%s: %s', (level, text, end) => {
     const script = new TraceScript().exits(a2, end);
     expect(lastOf(script, level)).toBe(`a2 ${text}`);
@@ -232,7 +232,7 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order; ' +
-        'loses 100 % of accept in bursts: 5 % begin one, 25 % end it; holds ' +
+        'loses 100 % of accept during bursts (chance per message: 5 % to start a burst, 25 % to end it); holds ' +
         'prepare to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
@@ -271,9 +271,9 @@ describe('users, faults and refusals', () => {
     script.supervisor({ kind: 'end', reason: 'stopped by the user' });
     expect(logOf(script.records).slice(1)).toEqual([
       'c6 is asked to propose 7 at p1',
-      'c6 p0 does not answer: asks p1 instead',
+      'c6 asks p1 instead of p0, which does not answer',
       'c6 ignores a message from l5: a decision that contradicts the known one: x',
-      'decree 1 is open: the next value to agree on',
+      'decree 1 is open: the nodes can now agree on the next value',
       'the pace is slow',
       'look here',
       'the run is over: stopped by the user',

@@ -83,7 +83,7 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       "r0 holds c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read from the state after slot 2: a quorum has confirmed that it still leads',
+      'r0 answers a read using the state after slot 2: a quorum has confirmed that it still leads',
     ]);
   });
 
@@ -100,7 +100,7 @@ test('a client whom one replica sends to another asks there, and forwards nothin
     const told = script.hears(r1, asked, send([c4], { type: 'redirect', session: 77, leader: r0 }));
     script.hears(c4, told, send([r0], read));
   });
-  expect(lines).toEqual(['c4 asks r0, which r1 names as the leader']);
+  expect(lines).toEqual(['c4 asks r0, the leader according to r1']);
 });
 
 describe('a replica that starts again', () => {
@@ -113,16 +113,16 @@ describe('a replica that starts again', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts as incarnation 2; its disk held the promise of 1.r0, what it ' +
-        'accepted up to slot 5 and decisions up to slot 4',
+      'r1 restarts as incarnation 2; its disk held the promise of 1.r0, ' +
+        'its votes up to slot 5 and decisions up to slot 4',
     ]);
   });
 
   test('on another disk has no vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts as incarnation 2 with another disk: it may have forgotten promises, ' +
-        'so it has no vote until it is added again',
+      'r1 restarts as incarnation 2 with a different disk: it may have forgotten promises, ' +
+        'so it cannot vote until it is added again',
     ]);
   });
 });
@@ -135,7 +135,7 @@ test('newcomers are welcomed in other words than the first members', () => {
   });
   expect(lines).toEqual([
     'r0 tells r1, r2 who the members are',
-    'r0 lets r3 join: it gets the log now, and a vote as soon as it is a member',
+    'r0 lets r3 join: r3 gets the log now, and may vote once it is a member',
   ]);
 });
 
