@@ -16,7 +16,7 @@ test('c hands the page to the tmux around the dashboard', async () => {
   onTestFinished(() => terminal.close());
   await terminal.until(/duel {2}simulation/);
   terminal.press('ic');
-  await terminal.until(/Copied this page, into the buffer of tmux/);
+  await terminal.until(/Copied this page to the tmux buffer/);
   expect(readFileSync(path.join(folder, 'buffer'), 'utf8')).toContain('seed');
   expect(terminal.written()).not.toContain('\u001b]52;');
 });

@@ -57,7 +57,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('.');
     await terminal.until(/event 58 of/);
     terminal.press('X');
-    await terminal.until(/Event 58 is in the past and cannot be changed: press A to run on from here/);
+    await terminal.until(/Event 58 is in the past and cannot be changed: press A to start a new branch here/);
     terminal.press('E');
     await terminal.until(/stopped at event (\d+) of \1/);
     await terminal.until(/decided \d+, known to 13 of 13/);
@@ -102,7 +102,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('V');
     await terminal.until(/Branched at event 6\d,[\s\S]*This branch +│ The other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
-    await terminal.until(/stopped at event (\d{3,}) of \1,[\s\S]*This is the other branch/);
+    await terminal.until(/stopped at event (\d{3,}) of \1,[\s\S]*Switched to the other branch/);
   });
 
   test('S starts it again from the same seed, without a question', async () => {

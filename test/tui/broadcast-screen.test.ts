@@ -69,7 +69,7 @@ describe('a screen of an atomic broadcast', () => {
     for (const rows of [20, 24]) {
       const screen = screenOf(stateAt(80, rows), counted, factsOf(counted));
       expect(screen).toHaveLength(rows);
-      expect(screen.join('\n')).toContain('this trace level does not report what learners print');
+      expect(screen.join('\n')).toContain('learner output is not recorded at this trace level');
     }
   });
 
@@ -95,7 +95,9 @@ describe('the page of a node', () => {
   test('says what its role has to say', () => {
     expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are decided/);
     expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
-    expect(pageText(a1)).toMatch(/votes +count: it is a member of this run\nmembers +a1 a2 a3, 2 of them make/);
+    expect(pageText(a1)).toMatch(
+      /votes +counted: this acceptor is a member of the run\nmembers +a1 a2 a3; any 2 are a quorum/,
+    );
     expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +nothing/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
   });
@@ -117,16 +119,16 @@ describe('a second run beside this one', () => {
   test('can begin where two of three acceptors began, if one forgets: that is said, and asked before', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
     expect(textOf(stateAt(132, 40), two)).toContain('unsafe if a disk is lost');
-    expect(pageText(a1, two)).toMatch(/to spare +none: if one more acceptor loses its data/);
+    expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
-    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* may begin a new run/);
-    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* may begin a new run/);
+    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* may start over/);
+    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* may start over/);
   });
 
   test('cannot where all three wrote down who they are: one may forget, and then no other', async () => {
     expect(textOf(stateAt(132, 40))).not.toContain('spared');
-    expect(pageText(a1)).not.toContain('to spare');
+    expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe('Restart a2 with its disk wiped? It will not vote in this run again.');
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
@@ -151,7 +153,7 @@ describe('p', () => {
 
   test('a load, a decree and other members make no sense here, and that is said', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
-    expect(said('b')).toBe('An atomic broadcast has no load: press p to submit a value.');
+    expect(said('b')).toBe('You cannot generate load in an atomic broadcast: press p to submit a value.');
     expect(said('d')).toBe('An atomic broadcast has slots instead of decrees: press p to submit another value.');
   });
 });

@@ -94,7 +94,7 @@ describe('keys', () => {
       { type: 'advance', fromEvent: null, eventCount: 1 },
     ]);
     expect(press1(at(total - 1), '.', simulated).state.atEvent).toBeNull();
-    expect(press1(run, '.').state.notice?.text).toBe('This is the newest event. Press , to go back.');
+    expect(press1(run, '.').state.notice?.text).toBe('This is the newest event. Press the comma key to go back.');
     expect(press1(at(1), ',').state.notice?.text).toBe('This is the first event.');
   });
 
@@ -154,10 +154,10 @@ describe('commands', () => {
   });
 
   test.each([
-    ['event x', 'A number was expected, such as "event 120".'],
+    ['event x', 'Expected an event number, as in "event 120".'],
     ['event 999999', /^There is no event 999999: the events are 1 to \d+\.$/],
-    ['time soon', 'A time since the run began was expected, such as "time 1.25s".'],
-    ['step back', 'A number of events was expected, such as "step 100".'],
+    ['time soon', 'Expected a time since the start of the run, as in "time 1.25s".'],
+    ['step back', 'Expected a number of events, as in "step 100".'],
     ['stop clock', 'The clock is stopped already.'],
     ['now then', '"then" is not understood.'],
     ['kill a3', 'Event 100 is in the past and cannot be changed: press E to return to now.'],

@@ -43,10 +43,12 @@ describe('the panel', () => {
     const run = new FaultyRun();
     run.command('loss 20%').command('reorder 30%').command('delay 80ms').press('B', 'j', 'x');
     expect(run.notice).toBe('Removed: 30% of messages on all links are overtaken by later ones.');
-    expect(pointedAt(run)).toBe('delay 80 ms at full pace on all links');
+    expect(pointedAt(run)).toBe('delay 80 ms on all links (at full pace)');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
-    expect(run.press('x').notice).toBe('Only a fault in force can be removed: choose one in the upper list.');
+    expect(run.press('x').notice).toBe(
+      'To remove a fault, select it in the upper list, which shows the faults in force.',
+    );
   });
 
   test('the choice stays on its line where another comes before it', () => {

@@ -90,7 +90,7 @@ test('only programs that run are asked to be killed, and the diagram offers what
   const state = stateAt(120, 40);
   expect(press(state, facts, 'K').state.overlay).toMatchObject({ text: 'Kill the only node at once?' });
   const drawn = press(state, facts, '5').state;
-  expect(screenOf(drawn, feed, facts).join('\n')).toContain('f filter, such as n0 or a word of a message');
+  expect(screenOf(drawn, feed, facts).join('\n')).toContain('f filter, such as n0 or text from a message');
   const warnings = press(drawn, facts, 'e').state;
   expect(screenOf(warnings, feed, facts).join('\n')).toContain('no row at level warning or above; e changes the level');
 });

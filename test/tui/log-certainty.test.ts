@@ -60,7 +60,7 @@ describe('why a slot was decided', () => {
     const { preset } = facts.cluster;
     if (preset === null) expect.fail('a run without a preset');
     const terse = { ...facts, cluster: { ...facts.cluster, preset: { ...preset, trace: 'decisions' as const } } };
-    expect(press(stateAt(100, 30), terse, '4', 'y').state.notice?.text).toContain('which this run does not record');
+    expect(press(stateAt(100, 30), terse, '4', 'y').state.notice?.text).toContain('this run does not record each step');
   });
 });
 
@@ -108,9 +108,11 @@ test('what a trace level cannot show is called not checked', () => {
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
     return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
   };
-  expect(pageAt('steps')).toMatch(/not checked +bank-total: needs another trace level or app$/m);
+  expect(pageAt('steps')).toMatch(/not checked +bank-total \(not possible with this trace level or app\)$/m);
   expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.*: needs another trace level or app/,
+    /^ +safe [\s\S]*not checked +.*linearizability.* \(not possible with this trace level or app\)/,
   );
-  expect(pageAt('counters')).toMatch(/^ +not checked [\s\S]*checked +no property, at trace level counters/);
+  expect(pageAt('counters')).toMatch(
+    /^ +not checked [\s\S]*checked +nothing: trace level "counters" records too little/,
+  );
 });

@@ -121,7 +121,7 @@ describe('the slot view', () => {
     script.votes(r2, '1.0', 2, batch(2, 'put y 1'));
     const text = textOf(open(80, 24), feedOf(script.records));
     expect(text).toMatch(/ 0 1\.r0 +put x 1 +r0 r2 +chosen/);
-    expect(text).toMatch(/ 1 +nothing is known about it +hole/);
+    expect(text).toMatch(/ 1 +no information +hole/);
     expect(text).toMatch(/ 2 1\.r0 +put y 1 +r2 +accepted/);
   });
 
@@ -144,8 +144,8 @@ describe('the slot view', () => {
     expect(text).toContain('Slot 1');
     expect(text).toContain('c4 number 2: put y 2');
     expect(text).toContain('c4 number 5: delete x');
-    expect(text).toContain('of r0, accepted by r0 r1 r2');
-    expect(text).toContain('quorums     phase 1 of 2, phase 2 of 2');
+    expect(text).toContain('proposed by r0, accepted by r0 r1 r2');
+    expect(text).toContain('quorums     2 for phase 1, 2 for phase 2');
   });
 
   test('is refused where single decrees are decided', async () => {
@@ -303,8 +303,8 @@ describe('a load', () => {
 
   test.each([
     ['load r1', 'r1 is not a client: only clients can start a load.'],
-    ['load 0', 'A client has 1 to 10000 pending operations, not 0.'],
-    ['load 120%', 'The share of reads is 0 to 100 %, not 120.'],
+    ['load 0', 'The number of pending operations per client must be 1 to 10000, not 0.'],
+    ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     ['load much', '"much" is not understood: write a load as load [100] [64b] [20%] [CLIENT] or load off.'],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);

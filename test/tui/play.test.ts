@@ -156,12 +156,14 @@ describe('keys', () => {
     const hand = walking().press('\r \r');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(4);
     hand.press('f');
-    expect(hand.rows().join('\n')).toContain('You play freely');
+    expect(hand.rows().join('\n')).toContain('You are playing freely');
     hand.press(' ');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(5);
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
-    expect(hand.notice).toBe('You have left the scenario: Enter delivers, u goes back to it.');
+    expect(hand.notice).toBe(
+      'You have left the scenario. Enter delivers a message; u undoes your moves to return to the scenario.',
+    );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });
 
@@ -265,7 +267,7 @@ describe('leaving and asking', () => {
     const [count, follows] = [hand.commands.length, hand.rows()];
     hand.press('\u001b[A\u001b[A');
     expect(hand.rows().join('\n')).toMatch(
-      /Enter: table at that time, y: why[ ─]*\n Amy has the promises of Amy, Ben and Cal/,
+      /Enter: rewind to this time, y: why[ ─]*\n Amy has the promises of Amy, Ben and Cal/,
     );
     expect(hand.escape().rows()).toEqual(follows);
     const there = hand.press('\u001b[A\u001b[A\r').commands.length;
@@ -276,7 +278,7 @@ describe('leaving and asking', () => {
 
   test('y says why a film is chosen, as soon as it is', () => {
     const hand = walking().press(' '.repeat(9)).press('y');
-    expect(hand.notice).toBe('Nothing is chosen yet: more than half must accept the same proposal first.');
+    expect(hand.notice).toBe('Nothing is chosen yet: a majority must accept the same proposal first.');
     expect(hand.press(' '.repeat(8)).press('y').rows()[0]).toMatch(/^─\[Why Oppenheimer was (?:chosen|decided)/);
     expect(hand.escape().rows()[0]).toContain(' play case-1 ');
   });

@@ -121,7 +121,7 @@ describe('keys on a node', () => {
     const feed = await feedAt('run2', 13_000, [{ atMs: 12_000, request: { type: 'kill', node: a3 } }]);
     expect(requests(['r'], run, factsOf(feed))).toEqual([{ type: 'restart', node: a3, wipe: false }]);
     expect(requests(['r'])).toEqual([]);
-    expect(press(run, facts, 'r').state.notice?.text).toBe('a3 is running: stop it with x, or kill it with X, first.');
+    expect(press(run, facts, 'r').state.notice?.text).toBe('a3 is running: first stop it with x or kill it with X.');
   });
 
   test('a paused node goes on', async () => {
@@ -279,7 +279,7 @@ describe('leaving', () => {
     expect(press(run, facts, 'q', 'esc').state.overlay).toBeNull();
     expect(press(run, facts, '?', 'esc').state.overlay).toBeNull();
     expect(press(run, facts, 'esc', 'esc', 'esc').commands).toEqual([]);
-    expect(press(run, facts, 'esc').state.notice?.text).toBe('P goes home, to everything there is.');
+    expect(press(run, facts, 'esc').state.notice?.text).toBe('P goes to the home screen.');
   });
 
   test('Esc closes and clears, and leaves no recording: P does', () => {
@@ -306,11 +306,14 @@ describe('leaving', () => {
     Object.defineProperty(events, 'total', { value: 1_000_000 });
     expect(press(run, { ...recorded, events }, 'esc')).toMatchObject({
       commands: [],
-      state: { notice: { text: 'P goes home, to everything there is.' } },
+      state: { notice: { text: 'P goes to the home screen.' } },
     });
     expect(press({ ...run, atEvent: 5 }, recorded, 'esc')).toMatchObject({
       commands: [],
-      state: { atEvent: 5, notice: { text: expect.stringMatching(/^E returns to the end; P goes home/) } },
+      state: {
+        atEvent: 5,
+        notice: { text: expect.stringMatching(/^E returns to the end; P goes to the home screen/) },
+      },
     });
   });
 
@@ -389,7 +392,7 @@ describe('the home', () => {
   test('says so where nothing is found, and opens nothing for no words', () => {
     const none = press(list, facts, '/', 'x', 'y', 'enter');
     expect(none.commands).toEqual([]);
-    expect(none.state.overlay).toMatchObject({ problem: expect.stringMatching(/^No entry has these words/) });
+    expect(none.state.overlay).toMatchObject({ problem: expect.stringMatching(/^No entry matches/) });
     expect(press(list, facts, '/', 'enter')).toMatchObject({ commands: [], state: { overlay: null } });
   });
 

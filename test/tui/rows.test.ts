@@ -124,7 +124,7 @@ describe('the header', () => {
     const unknown = { ...facts.verdict, state: 'unknown', unknown: ['records of a4 are missing'] } as const;
     expect(header(unknown)).toMatch(/unknown[\s\S]*Unknown: records of a4 are missing/);
     const waiting = { ...facts.verdict, pending: 7, pendingSinceMs: facts.elapsedMs - 2_000 };
-    expect(header(waiting)).toMatch(/safe so far[\s\S]*7 events cannot be checked/);
+    expect(header(waiting)).toMatch(/safe so far[\s\S]*7 events are not checked yet/);
     expect(header({ ...facts.verdict, ...violated, state: 'violated' })).toContain('VIOLATED agreement and 2 more (v)');
   });
 

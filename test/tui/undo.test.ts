@@ -36,7 +36,7 @@ test('every fault that is typed is in force, and each U takes the latest away', 
   expect(inForce(run)).toEqual(['loss 20%']);
   expect(run.press('U').notice).toBe('Undone: loss of 20 % on all links.');
   expect(inForce(run)).toEqual([]);
-  expect(run.press('U').notice).toBe('There is nothing to undo: no fault was set in this dashboard.');
+  expect(run.press('U').notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
 test('whatever was done to the network, as many undos lead back to the beginning', () => {
@@ -87,7 +87,7 @@ describe('what somebody else does meanwhile', () => {
       rules: run.rules.filter(({ reorderRatio }) => reorderRatio === 0),
       groups: [],
     });
-    expect(run.press('U').notice).toMatch(/^Not undone, because this fault has changed since then: 30% of messages/);
+    expect(run.press('U').notice).toMatch(/^Cannot undo "30% of messages.*": the fault has been changed/);
     expect(inForce(run)).toEqual(['cut p0 -> a3']);
     run.press('U');
     expect(inForce(run)).toEqual([]);
@@ -121,7 +121,7 @@ test('a request that is refused is no ground to build on', () => {
   run.command('reorder 30%');
   expect(inForce(run)).toEqual(['reorder 30%']);
   run.press('U', 'U');
-  expect(run.notice).toBe('There is nothing to undo: no fault was set in this dashboard.');
+  expect(run.notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
 test('what changed nothing is nothing to undo', () => {
@@ -130,7 +130,7 @@ test('what changed nothing is nothing to undo', () => {
   run.press('U');
   expect(inForce(run)).toEqual([]);
   run.command('heal').press('U');
-  expect(run.notice).toBe('There is nothing to undo: no fault was set in this dashboard.');
+  expect(run.notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
 test('healing takes faults of the network away and leaves those of processes', () => {
@@ -147,9 +147,9 @@ test('honest, spare and undo are refused where there is nothing of the kind', ()
   for (const [text, reason] of [
     ['honest a2', 'a2 has an honest disk.'],
     ['spare a2', 'a2 has no planned crash.'],
-    ['undo', 'There is nothing to undo: no fault was set in this dashboard.'],
+    ['undo', 'There is nothing to undo: you have set no fault from this dashboard.'],
     ['release all', 'Nothing is held.'],
-    ['release a2', 'Write "release all". To release single messages, press h.'],
+    ['release a2', 'Write "release all". To release messages one at a time, press h.'],
     ['heal now', '"now" is not understood.'],
     ['los 20%', '"los" is not a command; did you mean loss?'],
   ]) {

@@ -63,9 +63,9 @@ describe('behind :', () => {
   };
 
   test('stand examples of what means something where one is', () => {
-    expect(adviceOn('')).toBe('Such as kill p0, pause p0 or faults; Tab completes, ? lists them all.');
-    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(/^Such as run2, sim duel, play case-1 or tour;/);
-    expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Such as filter decided, search chosen/);
+    expect(adviceOn('')).toBe('Try kill p0, pause p0 or faults; Tab completes, ? lists all.');
+    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(/^Try run2, sim duel, play case-1 or tour;/);
+    expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Try filter decided, search chosen/);
   });
 
   test('stands what may come next, and nodes only where one is meant', () => {

@@ -223,7 +223,7 @@ function rowDetails(row: DiagramRow, options: DiagramPaneOptions, diagramNames: 
   const { facts, width, rows, glyphs } = options;
   const room = detailRows(rows);
   if (room === 0) return [];
-  const rightText = `Enter: ${options.state.screen === 'play' ? 'table' : 'run'} at that time, y: why`;
+  const rightText = `Enter: ${options.state.screen === 'play' ? 'rewind' : 'jump'} to this time, y: why`;
   const name = `Event ${row.event}`;
   const title = titleRow({ name, focused: false, parts: [], rightText, width, glyphs });
   const lesson = facts.selectedRow?.explanation ?? [];
@@ -255,13 +255,13 @@ export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: Messag
 }
 
 /**
- * An example of a filter that names existing nodes: "a3, 1.p0 or decree 0", "r0, 1.r0 or slot 0", "n0 or a word of a
+ * An example of a filter that names existing nodes: "a3, 1.p0 or decree 0", "r0, 1.r0 or slot 0", "n0 or text from a
  * message".
  */
 export function filterExample(facts: RunFacts): string {
   const labelWith = (...roles: readonly Role[]): string =>
     nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';
-  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or a word of a message`;
+  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or text from a message`;
   return (
     `${labelWith('acceptor', 'replica')}, 1.${labelWith('proposer', 'replica')} ` +
     `or ${protocolScreenOf(facts).decisionUnit} 0`

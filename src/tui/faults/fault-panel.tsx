@@ -156,7 +156,11 @@ const faultKindRow = (
 const [crashKinds = [], ...otherKinds] = nodeFaultPanelLines.map((rows) => rows.map((row) => faultKindRow(...row)));
 
 export const faultKinds: readonly FaultKindRow[] = [
-  faultKindRow('loss', 'Each message is lost with this probability.', ({ linkText }) => `loss 20% ${linkText}`),
+  faultKindRow(
+    'loss',
+    'Each message is lost with a probability that you set.',
+    ({ linkText }) => `loss 20% ${linkText}`,
+  ),
   faultKindRow(
     'burst loss',
     'From time to time, a link loses many messages in a row.',
@@ -175,7 +179,7 @@ export const faultKinds: readonly FaultKindRow[] = [
     'Messages between groups of nodes are lost.',
     ({ partitionSides }) => `partition ${partitionSides}`,
   ),
-  faultKindRow('hold', 'Messages wait in a list (h) until you deliver them.', ({ replyText }) => `hold ${replyText}`),
+  faultKindRow('hold', 'Messages wait until you deliver them; h lists them.', ({ replyText }) => `hold ${replyText}`),
   ...crashKinds,
   faultKindRow(
     'wiped disk',
@@ -183,7 +187,7 @@ export const faultKinds: readonly FaultKindRow[] = [
     ({ nodeLabel }) => `wipe ${nodeLabel}`,
   ),
   ...otherKinds.flat(),
-  faultKindRow('heal everything', 'Removes all faults of the network.', () => 'heal', false),
+  faultKindRow('heal everything', 'Removes all network faults.', () => 'heal', false),
 ];
 
 /**
@@ -295,7 +299,7 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
     '',
     'To hold messages, press B and choose hold, or type a command such as',
     `    :${hold === undefined ? 'hold' : faultCommandExample(hold, selected, facts)}`,
-    'Then they wait here, in order, until you deliver, drop or duplicate them.',
+    'Held messages wait here, in order, until you deliver, drop or duplicate them.',
   ].map(plainLine);
 }
 

@@ -231,7 +231,7 @@ const withoutEqualItems = <Item>(items: readonly Item[], others: readonly Item[]
 
 export const mayUndoChange: Permission = (state, facts) =>
   mayControl(state, facts) ??
-  (state.undoableChanges.length === 0 ? 'There is nothing to undo: no fault was set in this dashboard.' : null);
+  (state.undoableChanges.length === 0 ? 'There is nothing to undo: you have set no fault from this dashboard.' : null);
 
 /**
  * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer
@@ -246,7 +246,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const text =
     deed.type === 'end'
       ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is running.`
-      : `Not undone, because this fault has changed since then: ${deed.text}.`;
+      : `Cannot undo "${deed.text}": the fault has been changed since you set it.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }
 
@@ -275,7 +275,7 @@ export function parseFaultCommand(
   switch (verb) {
     case 'release':
       if (words.join(' ') !== 'all')
-        return requestRejected('Write "release all". To release single messages, press h.');
+        return requestRejected('Write "release all". To release messages one at a time, press h.');
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')
         : parsedCommands(deliverHeldMessages(facts));

@@ -132,12 +132,14 @@ function linkSentence(fault: LinkFault, names: NamedNodes): string {
         : `loss ${ratioCommandText(effect.ratio)} of ${what}`;
     case 'burst': {
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
-      const figures = `${ratioCommandText(enterRatio)} of them begin a burst, ${ratioCommandText(leaveRatio)} end one`;
-      return `burst loss of ${what}: ${figures}, and ${ratioCommandText(lossRatio)} are lost during a burst`;
+      const figures =
+        `${ratioCommandText(enterRatio)} chance per message that a burst starts, ` +
+        `${ratioCommandText(leaveRatio)} that it ends`;
+      return `burst loss of ${what}: ${figures}; ${ratioCommandText(lossRatio)} loss during a burst`;
     }
     case 'delay': {
       const span = effect.minMs === effect.maxMs ? `${effect.maxMs} ms` : `${effect.minMs} to ${effect.maxMs} ms`;
-      return types === null ? `delay ${span} at full pace ${place}` : `delay ${span} at full pace for ${what}`;
+      return types === null ? `delay ${span} ${place} (at full pace)` : `delay ${span} for ${what} (at full pace)`;
     }
     case 'duplicate':
       return `${ratioCommandText(effect.ratio)} of ${what} arrive twice`;

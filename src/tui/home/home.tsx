@@ -19,13 +19,13 @@ import { firstVisibleLine } from '../panes/list-window.js';
 const sectionColumnWidth = 14;
 /** Width of the column of names. After a longer name, the title begins further to the right. */
 const nameColumnWidth = 15;
-const homeIntroText = 'Learn how computers agree although some crash. New here? Open the first entry.';
+const homeIntroText = 'Learn how computers agree even if some crash. New here? Open the first entry.';
 
 /** The hint for each quality of search result: a close match, a near match, or no match. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
   close: 'The best answer comes first. Enter shows it step by step.',
-  near: 'These answers contain only some of your words. The nearest one comes first.',
-  none: 'Nothing fits these words. Does one of these questions help?',
+  near: 'These answers match only some of your words. The closest match comes first.',
+  none: 'Nothing matches your search. Does one of these questions help?',
 };
 
 type Props = { readonly home: Home; readonly columns: number; readonly rows: number; readonly glyphs: Glyphs };
@@ -33,7 +33,7 @@ type Props = { readonly home: Home; readonly columns: number; readonly rows: num
 export function HomeScreen({ home, columns, rows, glyphs }: Props) {
   const { isBeside, headRows, detailRows, listRows, listColumns } = homeLayoutOf(columns, rows);
   const chosen = chosenEntry(home);
-  const rightText = home.filter === '' ? '' : `with "${home.filter}"; Esc shows all`;
+  const rightText = home.filter === '' ? '' : `search "${home.filter}"; Esc shows all`;
   const lines = homeLines(home, listRows);
   const { match } = searchHome(home);
   return (
@@ -146,7 +146,7 @@ type HomeLine = {
 /** Texts that describe closed sections. A section without a text shows its first entry. */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
-  Questions: 'questions with answers: press / and type any words',
+  Questions: 'questions with answers: press / to search them',
   Run: 'clusters',
   'Play by hand': '',
   'Break it': 'broken versions of Paxos, each with a run that fails',

@@ -60,7 +60,7 @@ function parseSaveCommand(verb: string, words: readonly string[]): ParsedCommand
   if (verb === 'export') {
     const format = exportFormats.find((name) => name === what);
     return format === undefined
-      ? requestRejected(`Which format? One of ${exportFormats.join(', ')}, as in export svg.`)
+      ? requestRejected(`Which format? Choose one of ${exportFormats.join(', ')}. Example: export svg`)
       : keep(format, rest);
   }
   return verb === 'save' && (what === 'scenario' || what === 'preset') ? keep(what, rest) : null;
@@ -86,12 +86,12 @@ export const openRunUsage: readonly string[] = [
 function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCommand | null {
   const go = (to: HomeTarget): ParsedCommand => parsedEffect((state, facts) => switchToTarget(state, facts, to));
   const named = (what: string, to: (name: string) => HomeTarget): ParsedCommand =>
-    rest === '' ? requestRejected(`Which ${what}? The home (P) lists them.`) : go(to(rest));
+    rest === '' ? requestRejected(`Which ${what}? The home screen (P) lists them.`) : go(to(rest));
   switch (verb) {
     case 'start':
     case 'sim':
       return rest === ''
-        ? requestRejected('Which preset? The home (P) lists them.')
+        ? requestRejected('Which preset? The home screen (P) lists them.')
         : parsePresetCommand(rest, verb === 'sim', go);
     case 'play':
       return go({ type: 'play', scenario: rest === '' ? null : rest });
@@ -142,11 +142,15 @@ function attachToOwnCluster(
   const [first, ...others] = running;
   if (first === undefined) {
     return requestRejected(
-      isLoaded ? 'You have no other running cluster.' : 'Which cluster? The home (P) lists yours.',
+      isLoaded
+        ? 'You have no other running cluster.'
+        : 'Which cluster? The home screen (P) lists your running clusters.',
     );
   }
   if (others.length > 0)
-    return requestRejected(`Which of ${running.length} clusters? Choose one on the home screen, under "Running now".`);
+    return requestRejected(
+      `${running.length} clusters are running. Choose one on the home screen, under "Running now".`,
+    );
   return go(first.target);
 }
 
@@ -301,7 +305,7 @@ function parseRunCommand(verb: string, words: readonly string[], state: State, f
     case 'pace': {
       const pace = paceNames.find((name) => name === rest);
       return pace === undefined
-        ? requestRejected(`A pace is one of ${paceNames.join(', ')}.`)
+        ? requestRejected(`The pace must be one of ${paceNames.join(', ')}.`)
         : parsedCommands(setPace(pace));
     }
     case 'propose':
@@ -327,7 +331,7 @@ function parseRunCommand(verb: string, words: readonly string[], state: State, f
 function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
   const refusal = protocolScreenOf(facts).unavailableReasons.whyNoSlots;
   if (refusal !== null) return requestRejected(refusal);
-  if (!/^\d{1,15}$/.test(text)) return requestRejected('A number was expected, such as "slot 42".');
+  if (!/^\d{1,15}$/.test(text)) return requestRejected('Expected a slot number, as in "slot 42".');
   const { firstSlot, lastSlot } = facts.slots;
   const slot = Number(text);
   if (lastSlot === null) return requestRejected('Nothing was proposed yet.');
@@ -364,6 +368,6 @@ export function parseSearch(text: string): ParsedCommand {
 function parseLogLevel(text: string): ParsedCommand {
   const level: SentenceLevel | undefined = sentenceLevels.find((name) => name === text);
   return level === undefined
-    ? requestRejected(`A level is one of ${sentenceLevels.join(', ')}.`)
+    ? requestRejected(`The level must be one of ${sentenceLevels.join(', ')}.`)
     : { ok: true, commands: [], settings: { level } };
 }

@@ -17,7 +17,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'from the events that prove a violation: show the whole screen at the time of the selected event',
+        label: 'leave the evidence of a violation and show the run as it was at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -61,12 +61,12 @@ export const violationKey: KeySection = {
     {
       keys: 'v',
       hint: 'evidence',
-      label: 'show the violated property and its evidence; again: the next one',
+      label: 'show the violated property and its evidence; press again for the next violation',
       effect: showNextViolation,
       whyUnavailable: (_state, { verdict, playState }) => {
         if (verdict.violationCount === 0) return 'No property was violated.';
         const isHidden = playState !== null && playState.verdict.state !== 'violated';
-        return isHidden ? 'One rule is broken, but nothing has gone wrong yet.' : null;
+        return isHidden ? 'The friends break one rule of Paxos, but it has done no harm yet.' : null;
       },
     },
   ],
@@ -87,7 +87,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (unavailableReasons.whyNoCertificate !== null) return unavailableReasons.whyNoCertificate;
   const isOfSlots = openDecree(facts) === null;
   if (isOfSlots && (facts.cluster.preset?.trace ?? 'steps') !== 'steps') {
-    return 'A certificate needs the steps, which this run does not record: start it with --set trace=steps.';
+    return 'Cannot show why: this run does not record each step of the nodes. Start it with --set trace=steps.';
   }
   if (state.overlay?.type === 'violation') return null;
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
@@ -109,7 +109,7 @@ export const certificateKey: KeySection = {
       keys: 'y',
       hint: 'why',
       currentHint: ({ overlay }) => (overlay?.type === 'certificate' ? '' : null),
-      label: 'show why this value was decided, at the selected node, slot or diagram row (certificate)',
+      label: 'show why this value was decided (its certificate); select a node, slot or diagram row first',
       effect: showCertificate,
       whyUnavailable: mayExplainDecision,
       comesFirstAfterDecision: true,

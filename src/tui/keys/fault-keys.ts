@@ -30,7 +30,7 @@ const mayRemoveFault: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenFaultItem(state, facts)?.type === 'in-force'
     ? null
-    : 'Only a fault in force can be removed: choose one in the upper list.';
+    : 'To remove a fault, select it in the upper list, which shows the faults in force.';
 };
 
 const mayReleaseMessages: Permission = (state, facts) => {
@@ -43,7 +43,7 @@ const showFaultsKey: KeyRow = {
   keys: 'B',
   hint: 'break',
   currentHint: (state, facts) => (mayControl(state, facts) === null ? null : 'faults'),
-  label: 'show the faults in force, and add others',
+  label: 'show the faults in force, and add new ones',
   effect: openList('faults'),
 };
 const showHeldMessagesKey: KeyRow = { keys: 'h', label: 'show the held messages', effect: openList('held') };
@@ -99,7 +99,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The usual key is 2.'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press 2 for this.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -120,7 +120,7 @@ export const faultKeys: readonly KeySection[] = [
         keys: 'u',
         hint: 'undo',
         currentHint: (state) => (state.undoableChanges.length === 0 ? '' : null),
-        label: 'undo the last fault that was set here; again: the fault before it',
+        label: 'undo the last fault that you set; press again to undo the one before',
         effect: undoOrShowRun,
         whyUnavailable: (state, facts) =>
           state.undoableChanges.length === 0 ? requiresOpenRun(state, facts) : mayUndoChange(state, facts),

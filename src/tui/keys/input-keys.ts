@@ -194,13 +194,13 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
     prompt: () => 'Filter:',
     hint: (_text, state, facts) =>
       isDiagramFocused(state)
-        ? `Name what the rows must be about, such as ${filterExample(facts)}; an empty line shows all rows.`
-        : 'Shows only lines with this text; an empty line shows all lines.',
+        ? `Examples: ${filterExample(facts)}. Leave empty to show all rows.`
+        : 'Shows only lines that contain this text; leave empty to show all.',
     parse: (text) => ({ ok: true, commands: [], settings: { filter: text.trim() } }),
   },
   search: {
     prompt: () => 'Search:',
-    hint: () => 'After that, n goes to older matches, N to newer ones.',
+    hint: () => 'Enter searches; then n goes to older matches, N to newer ones.',
     parse: parseSearch,
   },
   'node-loss': lossForm(
@@ -226,11 +226,11 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Enter opens it, Up and Down choose; Tab keeps the list, Esc shows all.',
+    hint: () => 'Up and Down select, Enter opens; Tab keeps the results, Esc shows all.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined
-        ? requestRejected('No entry has these words: try others, or Esc for all.')
+        ? requestRejected('No entry matches. Try other words, or press Esc to show all.')
         : parsedEffect((state) => openChosenEntry(state, false));
     },
   },
@@ -247,7 +247,7 @@ function commandExamples(state: State, facts: RunFacts): string {
       : facts.mayControl && facts.endReason === null
         ? `kill ${node}, pause ${node} or faults`
         : 'filter decided, search chosen or export svg';
-  return `Such as ${examples}; Tab completes, ? lists them all.`;
+  return `Try ${examples}; Tab completes, ? lists all.`;
 }
 
 /** Returns the syntax of the typed command, and as many of the possible next words as fit. */

@@ -38,13 +38,13 @@ export const diagramKeys: KeySection = {
       keys: '5',
       hint: 'diagram',
       currentHint: (state) => (isDiagramFocused(state) ? 'log and messages' : null),
-      label: 'show who sends what to whom, in place of the log; again: close the diagram',
+      label: 'show who sends what to whom in a diagram that replaces the log; press again to close it',
       effect: toggleDiagram,
     },
     {
       keys: 'O',
       hint: 'columns',
-      label: 'one column for each client and learner, or one for all of them',
+      label: 'give each client and learner its own column, or merge them into one',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
       whyUnavailable: (state) => (state.diagram.isShown ? null : 'This key works only in the diagram: press 5 first.'),
@@ -73,8 +73,8 @@ export const detailsKey: KeySection = {
         return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'whole line';
       },
       label:
-        'show all about the selected node, slot, line or message; ' +
-        'in the diagram: the whole screen at the time of the selected event',
+        'show details of the selected node, slot, line or message; ' +
+        'in the diagram: show the run as it was at the selected event',
       effect: (state, facts) => (isAtGuideStep(state) ? stepGuide(state, 1) : showDetails(state, facts)),
       whyUnavailable: mayShowDetails,
     },
@@ -123,13 +123,13 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'f',
         hint: 'filter',
-        label: 'show only lines with a text; in the diagram also a node, ballot or slot: a4 1.p2, slot 3',
+        label: 'filter lines by text; in the diagram also by node, ballot or slot, such as a4 1.p2 or slot 3',
         effect: ask('filter'),
       },
       {
         keys: '/',
         hint: 'search',
-        label: 'search the log, or the messages if they have the focus',
+        label: 'search the log, or the messages if that pane has the focus',
         effect: ask('search'),
       },
       {
@@ -153,7 +153,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'o',
         hint: 'only node',
-        label: 'show only lines and messages of the selected node, or all',
+        label: 'show log lines and messages of the selected node only, or of all nodes',
         effect: (state) =>
           transitionTo(withEventLogSettings(state, { onlySelectedNode: !state.eventLog.onlySelectedNode })),
       },
@@ -190,7 +190,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'c',
         hint: 'copy',
-        label: 'copy the pane in focus, or the page (OSC 52)',
+        label: 'copy the focused pane or the open page to the clipboard (OSC 52)',
         effect: perform({ type: 'copy' }),
       },
     ],
@@ -234,7 +234,7 @@ export const moveKeys: readonly KeySection[] = [
       {
         keys: '4',
         hint: 'slots',
-        label: 'show the slots of a replicated log, in place of the event log; again: close them',
+        label: 'show the slots of a replicated log, in place of the event log; press again to close them',
         effect: toggleSlots,
         whyUnavailable: mayShowSlots,
       },
@@ -249,7 +249,7 @@ export const moveKeys: readonly KeySection[] = [
       { keys: 'page-down ctrl-d', label: 'one page down', effect: move('page', 1) },
       { keys: 'page-up ctrl-u', label: 'one page up', effect: move('page', -1) },
       { keys: 'g home', label: 'to the top', effect: move('end', -1) },
-      { keys: 'G end', label: 'to the bottom; log and messages follow again', effect: move('end', 1) },
+      { keys: 'G end', label: 'to the bottom, and follow new log lines and messages again', effect: move('end', 1) },
     ],
   },
   {

@@ -23,7 +23,7 @@ const undoableNodeStop = ({ label, node }: NodeView): UndoableChange => {
 export const stopNode = (node: NodeView): ScreenCommand => ({
   type: 'request',
   request: { type: 'stop', node: node.node },
-  doneText: `${node.label} is asked to stop.`,
+  doneText: `Asked ${node.label} to stop.`,
   undoableChange: undoableNodeStop(node),
 });
 
@@ -66,7 +66,7 @@ function checkSelectedNode(fits: (node: NodeView) => string | null): Permission 
 const mayStopNode = checkSelectedNode((node) => (isAlive(node) ? null : `${node.label} is not running.`));
 
 const mayRestartNode = checkSelectedNode((node) =>
-  isAlive(node) ? `${node.label} is running: stop it with x, or kill it with X, first.` : null,
+  isAlive(node) ? `${node.label} is running: first stop it with x or kill it with X.` : null,
 );
 
 const mayPauseNode = checkSelectedNode((node) => {
@@ -103,7 +103,7 @@ export const nodeKeys: KeySection = {
     {
       keys: 'l',
       hint: 'loss',
-      label: 'lose a share of the messages from and to the selected node',
+      label: 'set the loss rate for messages to and from the selected node',
       effect: ask('node-loss'),
       whyUnavailable: checkSelectedNode(() => null),
     },
@@ -144,7 +144,7 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'Too few other acceptors know this run, so they may begin a new run with other values.'
+    ? 'A quorum would then have no record of this run, and may start over and decide other values.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -92,7 +92,7 @@ export const programKeys: readonly KeySection[] = [
     heading: 'Program',
     scopes: ['home', 'run', 'play', 'pages', 'faults', 'held'],
     rows: [
-      { keys: 'M', label: 'use the mouse to scroll and choose, or to select text', effect: toggleMouse },
+      { keys: 'M', label: 'turn mouse control on (scroll, click) or off (select text)', effect: toggleMouse },
       {
         keys: 'q',
         hint: 'quit',
@@ -120,8 +120,8 @@ export const programKeys: readonly KeySection[] = [
       {
         keys: 'enter',
         label:
-          'close the page; on the page of a line or message: show the whole screen at the time of that event; ' +
-          'on the page of a violation: show the events that prove it',
+          'close the page; for a log line or message, also show the run as it was at that event; ' +
+          'for a violation, show the events that prove it',
         effect: leavePage,
       },
     ],
@@ -130,7 +130,7 @@ export const programKeys: readonly KeySection[] = [
     heading: 'Program',
     scopes: ['everywhere'],
     rows: [
-      { keys: 'ctrl-c', label: 'quit; a second time: at once', effect: interruptDashboard },
+      { keys: 'ctrl-c', label: 'quit; press again to quit immediately', effect: interruptDashboard },
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },
       {
         keys: 'ctrl-z',
@@ -144,7 +144,7 @@ export const programKeys: readonly KeySection[] = [
 function toggleMouse(state: State): Transition {
   const isOn = !state.isMouseEnabled;
   const text = isOn
-    ? 'The wheel scrolls, a click selects, a second click opens. Press M to select text again.'
+    ? 'The wheel scrolls, a click selects, a second click opens. To select text with the mouse, press M again.'
     : 'The mouse selects text again.';
   return transitionTo({ ...withFooterNotice(state, text, 'info'), isMouseEnabled: isOn }, { type: 'mouse', isOn });
 }
@@ -187,6 +187,6 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (state.screen !== 'run') return transitionTo(state);
   if (diagram.isShown) return transitionTo(withoutDiagram(state));
   const end = facts.kind === 'recorded' ? 'the end' : 'now';
-  const text = `${state.atEvent === null ? '' : `E returns to ${end}; `}P goes home, to everything there is.`;
+  const text = `${state.atEvent === null ? '' : `E returns to ${end}; `}P goes to the home screen.`;
   return transitionTo(withFooterNotice(state, text, 'info'));
 }

@@ -66,7 +66,7 @@ const mayKillAll: Permission = (state, facts) => {
 /** Checks whether the run can be started again. This needs the name with which the run was opened. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
-    ? 'This run was opened from a command line and cannot be started again here: P goes home.'
+    ? 'This run was started from the shell, so it cannot be restarted here. Press P for the home screen.'
     : null;
 
 export const openNextDecree: ScreenCommand = {
@@ -82,14 +82,14 @@ export const runKeys: KeySection = {
     {
       keys: 'p',
       hint: 'propose',
-      label: 'propose a value; in a log: a command or a read; over multicast: a line of text',
+      label: 'propose a value (replicated log: a command or a read; atomic broadcast: a line of text)',
       effect: ask('propose'),
       whyUnavailable: mayPropose,
     },
     {
       keys: 'b',
       hint: 'load',
-      label: 'start or stop a load: all clients of a log send operations',
+      label: 'start or stop generating load: all clients of a replicated log keep sending operations',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
     },
@@ -118,7 +118,7 @@ export const runKeys: KeySection = {
     {
       keys: 'L',
       hint: 'loss for all',
-      label: 'lose a share of all messages',
+      label: 'set the loss rate for all messages',
       effect: ask('all-loss'),
       whyUnavailable: mayControl,
     },
@@ -149,7 +149,7 @@ export const runKeys: KeySection = {
       keys: 'P',
       hint: 'home',
       currentHint: ({ guide }) => (guide?.isLecture === true ? '' : null),
-      label: 'go home, where you can open everything; ends this run (asks first)',
+      label: 'go home: end this run and show the main menu (asks first)',
       effect: goHome,
     },
     {
@@ -161,7 +161,7 @@ export const runKeys: KeySection = {
     },
     {
       keys: 'i',
-      label: 'show seed, faults and the address for a second dashboard',
+      label: 'show the seed, the faults, and the address for attaching a second dashboard',
       effect: (state) => transitionTo(openPage(state, runPage)),
     },
   ],
@@ -265,7 +265,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
 function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCommand): Transition {
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
-    return { state: withFooterNotice(state, 'This is a lecture: only q ends it.', 'info'), commands: [] };
+    return { state: withFooterNotice(state, 'To leave a lecture, quit with q.', 'info'), commands: [] };
   // In the tour and in challenges, users often restart a step or go to the next one. So opening a target from there
   // does not warn about unsaved moves.
   const isLost =

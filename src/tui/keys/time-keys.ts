@@ -38,7 +38,7 @@ const mayStep =
     const place = currentEvent(state, facts);
     if (direction === -1) return place > facts.events.first ? null : oldestEventText(facts);
     if (place < facts.events.total) return null;
-    if (facts.clockState === null) return 'This is the newest event. Press , to go back.';
+    if (facts.clockState === null) return 'This is the newest event. Press the comma key to go back.';
     return facts.endReason === null ? null : 'The simulation is over: this is its last event.';
   };
 
@@ -58,12 +58,14 @@ const mayBranch: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
     return 'Only a simulation can branch: on the home screen, s opens a preset as a simulation.';
-  return state.atEvent === null ? 'Go back first, with , or {. Then A starts a branch from that event.' : null;
+  return state.atEvent === null
+    ? 'First go back to an earlier event with "," or "{". Then press A to branch from it.'
+    : null;
 };
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is only one branch. To start another, go back with , or { and press A.'
+    ? 'There is only one branch. To start another, go back with "," or "{" and press A.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -86,7 +88,7 @@ export const timeKeys: KeySection = {
     {
       keys: ', left',
       hint: 'back',
-      label: 'one event back: the whole screen shows that earlier time',
+      label: 'one event back: all panes show the run as it was then',
       effect: stepEvents(-1),
       whyUnavailable: mayStep(-1),
     },
@@ -97,7 +99,7 @@ export const timeKeys: KeySection = {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
         return viewedEvent === null ? 'freeze' : ''; // While frozen, no hint: E returns to the present.
       },
-      label: 'stop or run the clock of a simulation; in a live run: freeze the screen',
+      label: 'stop or start the clock of a simulation; in a live run: freeze the screen',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -119,7 +121,7 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label: 'compare both branches of a simulation; again: go to the other branch',
+      label: 'compare both branches of a simulation; press again to switch to the other branch',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -135,7 +137,7 @@ export const timeKeys: KeySection = {
       keys: 'm',
       hint: 'play',
       currentHint: ({ playbackSpeed }) => (playbackSpeed === null ? null : 'hold'),
-      label: 'replay the past from here, or pause; + and - change the speed',
+      label: 'replay the run from this event, or pause the replay; + and - change the speed',
       effect: togglePlayback,
       whyUnavailable: maySeek,
     },
@@ -268,7 +270,7 @@ export function parseClockCommand(
     case 'back': {
       const by = rest === '' ? 1 : Number(rest);
       if (!/^\d{0,9}$/.test(rest) || by < 1)
-        return requestRejected(`A number of events was expected, such as "${verb} 100".`);
+        return requestRejected(`Expected a number of events, as in "${verb} 100".`);
       const direction = verb === 'step' ? 1 : -1;
       return unless(mayStep(direction), stepEvents(by * direction));
     }
@@ -295,7 +297,7 @@ export function parseClockCommand(
 
 function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
   const event = /^\d{1,9}$/.test(text) ? Number(text) : null;
-  if (event === null) return requestRejected('A number was expected, such as "event 120".');
+  if (event === null) return requestRejected('Expected an event number, as in "event 120".');
   if (event < events.first || event > events.total) {
     return requestRejected(`There is no event ${event}: the events are ${events.first} to ${events.total}.`);
   }
@@ -319,7 +321,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     const reason = `No slot, ballot, leader, crash or fault matches "${text}".`;
     return requestRejected(
-      `${reason} This run is long, so other words are found only at its beginning: try a time such as 2.0s.`,
+      `${reason} In a run this long, only the first events are searched for text. Try a time such as 2.0s.`,
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
@@ -330,7 +332,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
 
 function parseTime(text: string, { events }: RunFacts): ParsedCommand {
   const [, number, unit] = /^(\d{1,7}(?:\.\d{1,6})?)(ms|s)?$/.exec(text) ?? [];
-  if (number === undefined) return requestRejected('A time since the run began was expected, such as "time 1.25s".');
+  if (number === undefined) return requestRejected('Expected a time since the start of the run, as in "time 1.25s".');
   const atMs = unit === 'ms' ? Number(number) : Number(number) * 1_000;
   return parsedEffect((state, facts) => goToEvent(state, facts, events.eventAtTime(atMs)));
 }

@@ -74,32 +74,35 @@ export type HelpLine = {
 const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
-    text: 'diagram: the node that acts, and a message that arrived; a number stands for several messages',
+    text: 'diagram: the node that acts; a message that arrived (several messages are shown as a number)',
     hint: 'arrows',
   },
-  { keys: '▷ ✕', text: 'diagram: a message on its way, and one that was lost or refused', hint: 'arrows' },
-  { keys: '○', text: 'diagram, last line: a node that waits, and for how long at most' },
-  { keys: '░ ┊', text: 'diagram: a node that is gone, and one that is paused' },
+  { keys: '▷ ✕', text: 'diagram: a message in flight; a message that was lost or refused', hint: 'arrows' },
+  { keys: '○', text: 'diagram, last line: a node that waits for a timer, with its longest possible wait' },
+  { keys: '░ ┊', text: 'diagram: a node that is down; a node that is paused' },
   { keys: '═══', text: 'diagram: a value was chosen, or the leader changed' },
 ];
 
 const symbolHelp: readonly HelpLine[] = [
-  { keys: 'L', text: 'leader of a log or a broadcast: the others let it propose' },
+  { keys: 'L', text: 'leader of a replicated log or an atomic broadcast: the node that proposes' },
   { keys: 'E', text: 'winner of the ring election: it announced the roles, and has no other task' },
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
   { keys: '-', text: 'the process has not started yet: the preset starts it later' },
-  { keys: '?', text: 'no report yet; after a role: the node does not know its role yet' },
+  { keys: '?', text: 'the node has reported nothing yet; in "acceptor?": the node does not know its role yet' },
   { keys: 'in, out', text: 'messages that the node received and sent' },
-  { keys: 'side 1 of 2', text: 'the group of a partition that the node is in' },
-  { keys: 'in 6 s', text: 'the node waits, and acts again in 6 s at most: it asks, resends, or starts an election' },
+  { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
+  {
+    keys: 'in 6 s',
+    text: 'a timer fires within 6 s; the node then sends a request, resends one, or starts an election',
+  },
   { keys: 'asks 55', text: 'the value that a client wants to have decided' },
   { keys: 'safe', text: 'no property was violated so far' },
-  { keys: 'unknown', text: 'some records are missing, so this cannot be checked' },
+  { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
   ...diagramHelp,
   {
     keys: 'known, top',
-    text: 'acceptor of a broadcast: all slots below "known" are decided; it accepted nothing in slot "top" or later',
+    text: 'broadcast: the acceptor knows all decisions below slot "known", and accepted nothing from slot "top" on',
   },
   { keys: 'same order', text: 'course check: all learners print the same lines in the same order' },
   { keys: 'only proposed', text: 'course check: learners print only what was submitted, and nothing twice' },
@@ -109,23 +112,29 @@ const symbolHelp: readonly HelpLine[] = [
 const commandWordHelp: readonly HelpLine[] = [
   { keys: 'NODE, FROM, TO', text: 'nodes (a3 a4), a role (acceptors), or all' },
   { keys: 'TYPE', text: 'one or more types of messages, such as promise accept' },
-  { keys: 'burst', text: 'messages are lost in bursts: 5% of them begin a burst, and 25% end one' },
-  { keys: 'mend, heal', text: 'end one cut; end all faults of the network' },
-  { keys: 'hold, release', text: 'messages wait until they are delivered by hand' },
-  { keys: 'crash, spare', text: 'plan a crash at a step of the protocol; cancel it' },
-  { keys: 'lie, honest', text: 'a crash loses data that the disk reported as durable; end this fault' },
-  { keys: 'before-persist', text: 'before the answer to the message is on disk' },
-  { keys: 'torn', text: 'when half of the answer is on disk' },
-  { keys: 'after-persist', text: 'when the answer is on disk, and not yet sent' },
-  { keys: 'before-send', text: 'before the node sends a message of this type' },
+  {
+    keys: 'burst',
+    text: 'lose messages in bursts; "burst 5% leave 25%": 5% chance per message that a burst starts, 25% that it ends',
+  },
+  { keys: 'mend, heal', text: 'mend repairs one cut link; heal ends all network faults' },
+  { keys: 'hold, release', text: 'hold makes messages wait; release delivers them' },
+  { keys: 'crash, spare', text: 'crash schedules a crash at a step of the protocol; spare cancels it' },
+  {
+    keys: 'lie, honest',
+    text: 'lie makes a disk lose data in a crash although it reported the data as durable; honest ends this fault',
+  },
+  { keys: 'before-persist', text: 'crash before the node has written its new state to disk' },
+  { keys: 'torn', text: 'crash when the node has written only part of its new state to disk' },
+  { keys: 'after-persist', text: 'crash after the node has written its new state to disk, but before it replies' },
+  { keys: 'before-send', text: 'crash before the node sends a message of the given type' },
 ];
 
 const playWordHelp: readonly HelpLine[] = [
-  { keys: '1.Amy', text: "Amy's ballot of round 1; the higher round wins, then the later friend in the list" },
-  { keys: 'promised', text: 'the friend rejects all ballots below this one, also after a crash' },
-  { keys: 'accepted', text: 'the proposal that the friend voted for last; its promises report it' },
+  { keys: '1.Amy', text: "Amy's ballot in round 1; the higher round wins, and a tie goes to the friend listed later" },
+  { keys: 'promised', text: 'the friend rejects all ballots below this one, even after a crash' },
+  { keys: 'accepted', text: 'the last proposal that the friend voted for; the friend includes it in every promise' },
   { keys: 'knows', text: 'the friend counted a quorum of votes, or was told the decision' },
-  { keys: 'x z !', text: 'gone; paused; lost its disk, so it neither votes nor proposes' },
+  { keys: 'x z !', text: 'x: crashed; z: paused; !: lost its disk, so it neither votes nor proposes' },
   ...diagramHelp,
 ];
 
@@ -179,7 +188,7 @@ function helpSections(screen: State['screen']): readonly HelpSection[] {
   if (screen === 'play') return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms];
   return [
     ...(screen === 'home' ? [terms, ...keys] : [...keys, terms]),
-    { heading: 'Commands behind :', lines: commandUsage.map((form) => ({ keys: form, text: '' })) },
+    { heading: 'Commands (type : first)', lines: commandUsage.map((form) => ({ keys: form, text: '' })) },
     { heading: 'Words that you can use in commands', lines: commandWordHelp },
     { heading: 'Marks and words', lines: symbolHelp },
   ];

@@ -68,7 +68,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       : url === null
         ? [pageRow('address', 'none: other terminals cannot watch this run')]
         : [
-            pageRow('watch from', 'another terminal. This command lets you watch, but not change anything:'),
+            pageRow('watch from', 'another terminal with this command (read-only):'),
             pageRow(null, `paxos-tui attach '${url}'`),
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('this dashboard', rights), ...attach] };
@@ -99,19 +99,22 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   if (notChecked.length === 0) return [];
   const level = preset?.trace ?? 'steps';
   return [
-    pageRow('checked', checked.length === 0 ? `no property, at trace level ${level}` : checked.join(', ')),
-    pageRow('not checked', `${notChecked.join(', ')}: needs another trace level or app`),
+    pageRow(
+      'checked',
+      checked.length === 0 ? `nothing: trace level "${level}" records too little` : checked.join(', '),
+    ),
+    pageRow('not checked', `${notChecked.join(', ')} (not possible with this trace level or app)`),
   ];
 }
 
 function eventCountText({ events }: RunFacts): string {
-  if (events.discarded === 0) return `${formatThousands(events.total)}. You can go back to each of them`;
+  if (events.discarded === 0) return `${formatThousands(events.total)}; you can go back to any of them`;
   return `${formatThousands(events.total)}; the first ${formatThousands(events.discarded)} are only in the recording`;
 }
 
 function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
   if (kind === 'recorded') return 'a recording';
-  if (kind === 'simulated') return 'a simulation in virtual time, without processes: watch and control';
+  if (kind === 'simulated') return 'watch and control (a simulation: virtual time, no processes)';
   return mayControl ? 'watch and control' : 'watch only';
 }
 
@@ -131,7 +134,7 @@ function violationPage(facts: RunFacts, index: number): Page {
       ]),
       pageRow('moment', 'Enter shows these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null
-        ? [pageRow('decided', 'y shows how the value was decided; if two values were, both certificates side by side')]
+        ? [pageRow('decided', 'y shows how the value was decided, or compares the two decided values')]
         : []),
     ],
   };
@@ -170,13 +173,13 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
         `${formatThousands(node.receivedMessages)} in, ${formatThousands(node.sentMessages)} ` +
           `out${messageCountNote}`,
       ),
-      pageRow('lost', `${formatThousands(node.lostMessages)} on their way to this node`),
+      pageRow('lost', `${formatThousands(node.lostMessages)} messages sent to this node`),
       ...(isHosted
         ? []
         : [
             pageRow(
               'refused',
-              `${formatThousands(node.refusedDatagrams)} datagrams that were not for it or were invalid`,
+              `${formatThousands(node.refusedDatagrams)} datagrams that were invalid or not meant for this node`,
             ),
           ]),
       ...faultRows(
@@ -196,7 +199,7 @@ function faultRows(faults: readonly Fault[], facts: RunFacts): readonly PageRow[
 
 function expandedLinePage(facts: RunFacts): Page {
   const { expandedLine: shown } = facts;
-  if (shown === null) return { title: 'Nothing is here', rows: [pageRow(null, 'No line is shown there yet.')] };
+  if (shown === null) return { title: 'Nothing is here', rows: [pageRow(null, 'This pane has no lines yet.')] };
   const { event, explanation } = shown;
   const rows = shown.type === 'eventLog' ? logLineRows(shown.line) : messageRows(shown.message, facts);
   return {
@@ -205,7 +208,7 @@ function expandedLinePage(facts: RunFacts): Page {
       ...rows,
       ...explanation.map((text, index) => pageRow(index === 0 ? 'that is' : '', text)),
       pageRow('', ''),
-      pageRow('Enter', 'shows the whole screen at the time of this event; Up and Down show the next line'),
+      pageRow('Enter', 'shows the run as it was at this event; Up and Down show the previous and next line'),
     ],
   };
 }
@@ -265,12 +268,12 @@ function unknownSlotLines(slot: Slot, { slots }: RunFacts): readonly string[] {
   if (slot < slots.firstSlot) {
     const where =
       slots.droppedSlots > 0
-        ? 'no longer in memory, but in the recording of the run'
-        : 'from before this dashboard attached';
+        ? 'no longer in memory; see the recording of the run'
+        : 'unknown: the slot was used before this dashboard attached';
     return [slotPageRow('state', `${where}`)];
   }
   return [
-    slotPageRow('state', 'a gap: no report names this slot, but later slots are in use'),
+    slotPageRow('state', 'a gap: no node has mentioned this slot, but later slots are in use'),
     slotPageRow('', 'replicas execute no later slot until this one is decided, perhaps as a no-op'),
   ];
 }
@@ -292,16 +295,16 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
           ),
           slotPageRow(
             'quorums',
-            `phase 1 of ${configuration.quorums.phase1}, phase 2 of ${configuration.quorums.phase2}`,
+            `${configuration.quorums.phase1} for phase 1, ${configuration.quorums.phase2} for phase 2`,
           ),
         ]),
     slotPageRow(executedTitles[0], appliedBy.length === 0 ? 'by nobody yet' : `by ${nodeLabels(appliedBy, facts)}`),
     ...(nodesWithSnapshot.length === 0
       ? []
-      : [slotPageRow('snapshot', `of all slots up to here at ${nodeLabels(nodesWithSnapshot, facts)}`)]),
+      : [slotPageRow('snapshot', `on ${nodeLabels(nodesWithSnapshot, facts)}, covering all slots up to this one`)]),
     ...(decision === null || standing !== null
       ? []
-      : ['', slotPageRow('value', `only its digest ${formatDigest(decision.digest)} was reported`)]),
+      : ['', slotPageRow('value', `unknown: only its digest ${formatDigest(decision.digest)} was recorded`)]),
     ...[...view.proposals].reverse().flatMap((proposal) => ['', ...proposalLines(proposal, facts)]),
   ];
 }
@@ -311,22 +314,23 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   const word = slotState(view, facts);
   if (word === 'chosen') return 'chosen: a quorum accepted it, but no node knows that yet';
   if (word === 'proposed') return 'proposed: nobody accepted it yet';
-  if (word === 'accepted') return 'accepted, but by no quorum yet';
+  if (word === 'accepted') return 'accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null) return 'decided before this dashboard attached: a snapshot contains it';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
   const at = formatSeconds(decision.atMs);
-  return `decided${ballot}, first reported at ${at} s, ${took} ms after the slot was first used`;
+  return `decided${ballot} at ${at} s, ${took} ms after the slot was first used`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
   const { ballot, value, digest, adoptedFrom, acceptedBy } = proposal;
-  const accepted = acceptedBy.length === 0 ? 'accepted by nobody yet' : `accepted by ${nodeLabels(acceptedBy, facts)}`;
+  const accepted =
+    acceptedBy.length === 0 ? 'not accepted by any node yet' : `accepted by ${nodeLabels(acceptedBy, facts)}`;
   return [
     slotPageRow(
       `ballot ${formatBallotIn(facts, ballot)}`,
-      `of ${nodeLabelIn(facts, leaderOfBallot(ballot))}, ` + `${accepted}`,
+      `proposed by ${nodeLabelIn(facts, leaderOfBallot(ballot))}, ` + `${accepted}`,
     ),
     ...(adoptedFrom === null
       ? []
@@ -336,7 +340,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
 }
 
 function valueLines(value: string | null, digest: number, facts: RunFacts): readonly string[] {
-  if (value === null) return [slotPageRow('value', `only its digest ${formatDigest(digest)} was reported`)];
+  if (value === null) return [slotPageRow('value', `unknown: only its digest ${formatDigest(digest)} was recorded`)];
   if (value === noOp) return [slotPageRow('value', 'a no-op: it fills the slot and does nothing')];
   const commands = commandsOf(value);
   if (commands === null) return [slotPageRow('value', 'a batch that cannot be decoded')];
@@ -376,7 +380,7 @@ function certificatePage({ columns }: State, facts: RunFacts, offset: number): C
   if (decisionReasons === null || preset === null || certificates.length === 0) {
     const decree =
       decisionReasons === null ? '' : ` of ${protocolScreenOf(facts).decisionUnit} ${decisionReasons.decree}`;
-    return { title: 'Why', rows: [], lines: [`No decision${decree} is known here.`], offset };
+    return { title: 'Why', rows: [], lines: [`No decision${decree} was found.`], offset };
   }
   const values = formatList(certificates.map((certificate) => decidedText(certificate, preset.configuration)));
   const isKnown = certificates.some(({ knowers }) => knowers.length > 0);
@@ -410,7 +414,7 @@ function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
     ['This branch', ...branchLines(thisBranch, event, facts)],
-    ['The other branch (V goes there)', ...branchLines(otherBranch, event, facts)],
+    ['The other branch (V switches to it)', ...branchLines(otherBranch, event, facts)],
   ];
   return {
     title: `Branched at event ${event}, ${formatSeconds(atMs)} s`,
@@ -428,7 +432,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   return [
     branchOutcomeText(way, facts),
     '',
-    ...(shown.length === 0 ? ['No new leader, decision or fault since.'] : shown),
+    ...(shown.length === 0 ? ['No new leader, decision or fault since branching.'] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
   ];
 }

@@ -135,7 +135,7 @@ export function listCountText(
   if (olderItems === null) return droppedCount > 0 ? `${text}, ${formatThousands(droppedCount)} older dropped` : text;
   if (olderItems.progress !== null) return text;
   if (olderItems.isTruncated) return `${text}, the latest`;
-  return events.discarded > 0 ? `${text}, older events dropped` : `${text} of the whole run`;
+  return events.discarded > 0 ? `${text}, older events dropped` : `${text} in the whole run`;
 }
 
 /** Says which filter hides all items, and which key changes it. Returns `otherwise` if no filter is active. */
@@ -144,7 +144,7 @@ export function emptyListReason(view: ListView, otherwise: string): string {
   if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
   const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
   if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
-  if (onlyNode !== null) return `no ${items} of ${onlyNode}; o shows all nodes`;
+  if (onlyNode !== null) return `no ${items} for ${onlyNode}; o shows all nodes`;
   if (level === 'warning') return `no ${items} at level warning or above; e changes the level`;
   if (level === 'error') return `no ${items} at level error; e changes the level`;
   return otherwise;

@@ -39,7 +39,7 @@ export function toggleLoad(facts: RunFacts): ScreenCommand {
 const stopLoadCommand: ScreenCommand = {
   type: 'request',
   request: { type: 'load', client: null, workload: null },
-  doneText: 'The load stops. Pending operations are still answered.',
+  doneText: 'Load stopped. Pending operations will still be answered.',
 };
 
 const startLoadCommand = (workload: LoadWorkload, client: NodeId | null, who: string): ScreenCommand => ({
@@ -74,12 +74,13 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   if (digits === undefined) return `"${word}" is not understood: write a load as ${loadUsage.join(' or ')}.`;
   if (unit === 'b') {
     return value < 1 || value > operationBytesMax
-      ? `An operation has 1 to ${operationBytesMax} bytes, not ${value}.`
+      ? `The size of an operation must be 1 to ${operationBytesMax} bytes, not ${value}.`
       : { bytes: value };
   }
-  if (unit === '%') return value > 100 ? `The share of reads is 0 to 100 %, not ${value}.` : { readsPercent: value };
+  if (unit === '%')
+    return value > 100 ? `The share of reads must be 0 to 100 %, not ${value}.` : { readsPercent: value };
   if (value >= 1 && value <= outstandingRequestsMax) return { outstanding: value };
-  return `A client has 1 to ${outstandingRequestsMax} pending operations, not ${value}.`;
+  return `The number of pending operations per client must be 1 to ${outstandingRequestsMax}, not ${value}.`;
 }
 
 /** Number of rows for the pane: title, throughput and latency. */
@@ -119,7 +120,7 @@ export function throughputRows(
   const worst = Math.max(0, ...slow);
   const latency =
     now.p50Us === null
-      ? sparklineRow('latency', isTold ? 'no answer recently' : 'not reported at this trace level', '', '', width)
+      ? sparklineRow('latency', isTold ? 'no answer recently' : 'not recorded at this trace level', '', '', width)
       : sparklineRow(
           'latency',
           `p50 ${latencyText(now.p50Us)}, p99 ${latencyText(now.p99Us ?? 0)}`,

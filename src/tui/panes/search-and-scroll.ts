@@ -143,7 +143,7 @@ function showFoundEvent(store: Store, event: number, choose: () => void): void {
   store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
   choose();
   const where = `Found in event ${formatThousands(event)}`;
-  const text = `${where}: the screen shows that moment. n and N continue, E returns.`;
+  const text = `${where}, shown here. n and N find more matches, E returns to now.`;
   store.dispatch({ type: 'say', text, tone: 'info' });
 }
 

@@ -24,8 +24,8 @@ export function playInputPrompt(purpose: InputPurpose, playView: PlayView, playS
 }
 
 export function playInputHint(purpose: InputPurpose): string {
-  if (purpose === 'propose') return 'Enter proposes it; ctrl-u clears the line; Esc: not now.';
-  if (purpose === 'scenario-file') return 'A scenario, for "paxos-tui play FILE" and "paxos-tui scenario FILE".';
+  if (purpose === 'propose') return 'Enter proposes this film; ctrl-u clears the line; Esc cancels.';
+  if (purpose === 'scenario-file') return 'Saves a scenario for "paxos-tui play FILE" or "paxos-tui scenario FILE".';
   return 'For example "deliver all prepare", "state Amy" or "home". Tab completes.';
 }
 
@@ -40,7 +40,7 @@ export function parsePlayInput(
   if (text === '') return parsedCommands();
   if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
   if (inputLine.purpose === 'propose') {
-    if (/ \w+=/.test(text)) return requestRejected('A film cannot have a word with = in it.');
+    if (/ \w+=/.test(text)) return requestRejected('In the name of a film, only the first word may contain "=".');
     return parsedCommands({
       type: 'play',
       command: `propose ${selectedPlayNodeName(playView, playState)} value=${text}`,

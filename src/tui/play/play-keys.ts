@@ -43,7 +43,7 @@ const mayProposePlayValue = playPermission((at) => {
   if (friend.processState !== 'up') return `${friend.name} is ${friend.processState}: r restarts, z resumes.`;
   return friend.canRequestValue
     ? null
-    : `${friend.name} proposes nothing by itself: choose a client in the list (Tab).`;
+    : `${friend.name} is not a client, so it cannot request a value. Select a client (Tab goes to the list).`;
 });
 
 const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
@@ -59,21 +59,23 @@ const mayContinuePlay = playPermission(({ playView, playState }, state, facts) =
     case 'friends':
       return mayProposePlayValue(state, facts);
     case 'diagram':
-      return 'Up and Down choose a row, and Enter goes back to it; Tab goes to the messages.';
+      return 'Select a row with Up and Down, then press Enter to rewind to it; Tab goes to the messages.';
   }
 });
 
 const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title } }) => {
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
-      ? 'There is no scenario here: Enter delivers.'
-      : 'You have left the scenario: Enter delivers, u goes back to it.';
+      ? 'No scenario is loaded. Press Enter to deliver a message.'
+      : 'You have left the scenario. Enter delivers a message; u undoes your moves to return to the scenario.';
   }
   return scenarioProgress.nextCommand === null ? 'The scenario has ended: you can continue freely.' : null;
 });
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
-  scenarioProgress === null || scenarioProgress.nextCommand === null ? 'You are playing freely; u undoes.' : null,
+  scenarioProgress === null || scenarioProgress.nextCommand === null
+    ? 'You are already playing freely; u undoes a move.'
+    : null,
 );
 
 const mayUndoCommand = playPermission(({ playState }) =>
@@ -100,9 +102,7 @@ const mayControlPlayNode = selectedNodePermission(({ name, processState }) =>
 const mayRestartPlayNode = selectedNodePermission(() => null);
 
 const mayExplainChosenValue = playPermission(({ playState }) =>
-  playState.chosenValues.length > 0
-    ? null
-    : 'Nothing is chosen yet: more than half must accept the same proposal first.',
+  playState.chosenValues.length > 0 ? null : 'Nothing is chosen yet: a majority must accept the same proposal first.',
 );
 
 export const maySavePlay = playPermission(() => null);
@@ -148,7 +148,7 @@ export const playKeys: readonly KeySection[] = [
         currentHint: enterKeyHint,
         label:
           'play the next step; without a scenario: deliver the message, fire the timer ' +
-          'or propose; in the diagram: go back to that row',
+          'or propose; in the diagram: rewind to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -156,7 +156,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'f',
         hint: 'play freely',
         currentHint: ({ playView }) => (playView?.isFreePlay === true ? 'back to the scenario' : null),
-        label: 'leave the scenario and play freely, or return to it',
+        label: 'switch between following the scenario and playing freely',
         effect: plays((state, { playView }) =>
           transitionTo({ ...state, playView: { ...playView, isFreePlay: !playView.isFreePlay } }),
         ),
@@ -172,7 +172,7 @@ export const playKeys: readonly KeySection[] = [
         keys: '5',
         hint: 'diagram',
         currentHint: ({ diagram }) => (diagram.isShown ? 'story' : null),
-        label: 'show who sends what to whom, in place of the story; again: close it',
+        label: 'show who sends what to whom in a diagram that replaces the story; press again to close it',
         effect: plays(toggleDiagram),
       },
       {
@@ -212,7 +212,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'a',
         hint: 'all of type',
-        label: 'deliver all messages of this type to this receiver',
+        label: 'deliver all messages of this type that go to the same receiver',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
       },
@@ -273,7 +273,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'n',
         hint: 'new ballot',
         currentHint: hintInNodeList,
-        label: 'start the next ballot of the selected friend',
+        label: 'make the selected friend start a new ballot',
         effect: playNodeCommand(({ name }) => `ballot ${name}`),
         whyUnavailable: mayControlPlayNode,
       },
@@ -348,8 +348,8 @@ export const playKeys: readonly KeySection[] = [
       { keys: 'down j', label: 'down in the list', effect: movePlayCursor('line', 1) },
       { keys: 'home g', label: 'to the top of the list', effect: movePlayCursor('end', -1) },
       { keys: 'end G', label: 'to the bottom of the list', effect: movePlayCursor('end', 1) },
-      { keys: 'page-up ctrl-u', label: 'back in the story', effect: movePlayCursor('page', -1) },
-      { keys: 'page-down ctrl-d', label: 'forward in the story', effect: movePlayCursor('page', 1) },
+      { keys: 'page-up ctrl-u', label: 'scroll the story back', effect: movePlayCursor('page', -1) },
+      { keys: 'page-down ctrl-d', label: 'scroll the story forward', effect: movePlayCursor('page', 1) },
     ],
   },
   {
@@ -366,18 +366,18 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: ':',
-        label: 'type any command of a scenario, such as inject Amy->Ben prepare 3.Amy',
+        label: 'type any scenario command, such as inject Amy->Ben prepare 3.Amy',
         effect: ask('command'),
       },
       {
         keys: 'P',
         hint: 'home',
-        label: 'go home, to all that you can run, play and replay (asks first if moves are not saved)',
+        label: 'go home to the main menu (asks first if moves are not saved)',
         effect: goHome,
       },
       {
         keys: 'esc',
-        label: 'close the page, or follow the newest step; never quits',
+        label: 'close the page, or scroll to the newest step; never quits',
         effect: plays(followOrNameHomeKey),
       },
       { keys: 'S', label: 'start over', effect: startAgain, whyUnavailable: mayRestartRun },
@@ -412,7 +412,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    return transitionTo(withFooterNotice(state, `The key for that is ${newKey}.`, 'info'), ...commands);
+    return transitionTo(withFooterNotice(state, `Next time, press ${newKey} for this.`, 'info'), ...commands);
   };
 }
 
@@ -478,7 +478,7 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const there = followNewestEvent(state, playView);
   return commandCount === 0
     ? transitionTo(withFooterNotice(there, 'The playground is at this step already.', 'info'))
-    : transitionTo(withFooterNotice(there, 'The game is back at that step; ctrl-r redoes the later moves.', 'info'), {
+    : transitionTo(withFooterNotice(there, 'Rewound to the selected step; ctrl-r redoes the later moves.', 'info'), {
         type: 'unplay',
         commandCount,
       });
@@ -507,7 +507,7 @@ function toggleDiagram(state: State, { playView }: PlayContext): Transition {
 function followOrNameHomeKey(state: State, { playView }: PlayContext): Transition {
   return transitionTo(
     state.diagram.follow && playView.historyScrollRows === 0
-      ? withFooterNotice(state, 'P goes home, to everything there is.', 'info')
+      ? withFooterNotice(state, 'P goes to the home screen.', 'info')
       : followNewestEvent(state, playView),
   );
 }

@@ -154,14 +154,14 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
-  if (processState === 'gone') return 'gone; r restarts from the disk, R with an empty one';
-  if (mustAbstain) return 'an empty disk: no longer votes or proposes';
+  if (processState === 'gone') return 'gone; r restarts it from its disk, R with an empty disk';
+  if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
   const may = isAcceptor
     ? isProposer
       ? ''
-      : 'votes and does not propose'
+      : 'votes but does not propose'
     : isProposer
-      ? 'proposes and does not vote'
+      ? 'proposes but does not vote'
       : '';
   if (ballotProgress === null)
     return (
@@ -367,6 +367,6 @@ export function scenarioStepLines(
       ...lines('The scenario ends here. You can continue freely: Enter delivers the selected message.', bold),
     ];
   if (!isFollowingScenario(playView, state))
-    return lines(`You play freely. Space continues the scenario: ${scenarioProgress.nextSentence}`, dim);
+    return lines(`You are playing freely. Space continues the scenario: ${scenarioProgress.nextSentence}`, dim);
   return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];
 }

@@ -76,7 +76,7 @@ export const broadcastScreen: ProtocolScreen = {
   clientColumns: columns,
   cellText: nodeTables.broadcast.shortText,
   nodeRows,
-  wipeWarning: ({ roles }) => (roles.includes('acceptor') ? lostVoteWarning : 'It starts again from the beginning.'),
+  wipeWarning: ({ roles }) => (roles.includes('acceptor') ? lostVoteWarning : 'It will start from scratch.'),
   outcomeSegments: (facts) => outcomesByProtocol.broadcast(facts).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
@@ -88,9 +88,9 @@ export const broadcastScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: null,
-    whyNoLoad: 'An atomic broadcast has no load: press p to submit a value.',
+    whyNoLoad: 'You cannot generate load in an atomic broadcast: press p to submit a value.',
     whyNoNextDecree: 'An atomic broadcast has slots instead of decrees: press p to submit another value.',
-    whyNoMembershipChange: 'In an atomic broadcast, no command changes the acceptors.',
+    whyNoMembershipChange: 'You cannot add or remove acceptors in an atomic broadcast.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
   },
@@ -125,7 +125,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   return {
     roleRows: [pageRow('role', node.roles[0] ?? ''), pageRow('group', multicastGroupText(node, facts))],
     stateRows: roleRows(node, facts),
-    messageCountNote: ', a copy for each receiver',
+    messageCountNote: ', counted once per receiver',
   };
 }
 
@@ -135,7 +135,7 @@ function multicastGroupText({ roles }: NodeView, { cluster }: RunFacts): string 
   const [role] = roles;
   const name = role === 'client' || role === 'proposer' || role === 'acceptor' || role === 'learner' ? role : null;
   const group = name === null ? undefined : groups?.[`${name}s`];
-  if (group === undefined || group.port === 0) return `the ${name}s, without an address`;
+  if (group === undefined || group.port === 0) return `the ${name}s (no multicast address)`;
   return `the ${name}s, at ${group.address}:${group.port}`;
 }
 
@@ -172,15 +172,15 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
         : `${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
     ),
     pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
-    ...(replica.isCatchingUp ? [pageRow('', 'it is asking the acceptors for missing slots')] : []),
+    ...(replica.isCatchingUp ? [pageRow('', 'fetching missing slots from the acceptors')] : []),
   ];
 }
 
 function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): readonly PageRow[] {
   const parts: { readonly [part in ReplicaView['state']]: string } = {
-    idle: 'no; it knows no leader',
-    scouting: 'it is asking for promises',
-    leading: node.isLeader ? 'yes' : 'it believes so, but another node leads with a higher ballot',
+    idle: 'no, and it does not know who leads',
+    scouting: 'not yet: it is asking for promises (phase 1)',
+    leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
     following: 'no; the acceptors follow another proposer',
   };
   return [
@@ -190,8 +190,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 }
 
 const noSpareAcceptorRows: readonly PageRow[] = [
-  pageRow('to spare', 'none: if one more acceptor loses its data, a quorum of acceptors knows'),
-  pageRow('', 'nothing of this run, and may begin a new run with other values.'),
+  pageRow('warning', 'if one more acceptor loses its data, a quorum will have no'),
+  pageRow('', 'record of this run, and may start over and decide other values.'),
 ];
 
 function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
@@ -199,21 +199,23 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'do not count: it is not a member of this run'
+      ? 'not counted: this acceptor is not a member of the run'
       : member.disk === replica.diskId
-        ? 'count: it is a member of this run'
-        : 'do not count: it restarted with a new disk';
+        ? 'counted: this acceptor is a member of the run'
+        : 'not counted: this acceptor restarted with a new disk';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
-    pageRow('votes', configuration === null ? 'do not count yet: no configuration is active' : membershipText),
+    pageRow('votes', configuration === null ? 'not counted yet: no configuration is active' : membershipText),
     ...(configuration === null
       ? []
-      : [pageRow('members', `${members}, ${configuration.quorums.phase2} of them make a quorum`)]),
+      : [pageRow('members', `${members}; any ${configuration.quorums.phase2} are a quorum`)]),
     ...(tolerableAcceptorFailures(facts.cluster) === 0 ? noSpareAcceptorRows : []),
     pageRow(
       'promised',
-      node.promisedBallot === null ? 'nothing' : `nothing below ${formatBallotIn(facts, node.promisedBallot)}`,
+      node.promisedBallot === null
+        ? 'nothing'
+        : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
     ),
     pageRow(
       'known',
@@ -231,13 +233,13 @@ export function parseSubmittedValue(text: string, state: State, facts: RunFacts)
   const bytes = bytesOfText(text);
   if (text.trim() === '') return requestRejected('Type a value, such as 99.');
   if (bytes.length > operationLengthMax) {
-    return requestRejected(`A value has at most ${operationLengthMax} bytes, and this one has ${bytes.length}.`);
+    return requestRejected(`This value is too long: ${bytes.length} bytes, and the limit is ${operationLengthMax}.`);
   }
   return parsedCommands(submitValue(facts, text, selectedRunningClient(state, facts)));
 }
 
 function inputHint(_text: string, state: State, facts: RunFacts): string {
-  const client = selectedClientText(state, facts) || ' (through the first client that is up)';
+  const client = selectedClientText(state, facts) || ' (sent by the first running client)';
   return `Any line of text: each learner prints it once${client}`;
 }
 
@@ -293,7 +295,7 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 
 // The pane with the three checks of the course, between node table and log.
 
-const learnerOutputUnknownText = 'this trace level does not report what learners print';
+const learnerOutputUnknownText = 'learner output is not recorded at this trace level';
 const nameColumnWidth = 15;
 const stateColumnWidth = 8;
 

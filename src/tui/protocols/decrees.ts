@@ -67,10 +67,10 @@ export const decreesScreen: ProtocolScreen = {
   extraCommandVerbs: () => [],
   nextWordCompletions: () => [],
   unavailableReasons: {
-    whyNoSlots: 'This cluster decides single decrees: only a replicated log has slots.',
-    whyNoLoad: 'Only clients of a replicated log can start a load.',
+    whyNoSlots: 'This cluster runs single-decree Paxos: only a replicated log has slots.',
+    whyNoLoad: 'Only clients of a replicated log can generate load.',
     whyNoNextDecree: null,
-    whyNoMembershipChange: 'This cluster decides single decrees: propose a value.',
+    whyNoMembershipChange: 'This cluster runs single-decree Paxos: only a replicated log can change its members.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
   },
@@ -109,11 +109,14 @@ function stateAndFaultText(node: NodeView, facts: RunFacts): string {
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
-    ? 'a new one: the node lost its promises, so it neither votes nor proposes'
+    ? 'wiped: the node lost its promises, so it neither votes nor proposes'
     : 'the original one';
   return {
     roleRows: [
-      pageRow('role', `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (not announced to this node yet)'}`),
+      pageRow(
+        'role',
+        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (the node does not know its role yet)'}`,
+      ),
       pageRow('election', node.isLeader ? 'winner: it announced the roles' : 'not the winner'),
       pageRow('disk', disk),
     ],
@@ -127,7 +130,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ),
       pageRow(
         'promised',
-        node.promisedBallot === null ? 'nothing' : `nothing below ${formatBallotIn(facts, node.promisedBallot)}`,
+        node.promisedBallot === null
+          ? 'nothing'
+          : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
       ),
       pageRow(
         'accepted',
@@ -137,7 +142,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ),
       pageRow(
         'decided',
-        node.decidedProposal === null ? 'this node knows no decision' : formatProposalIn(facts, node.decidedProposal),
+        node.decidedProposal === null
+          ? 'this node has not learned a decision'
+          : formatProposalIn(facts, node.decidedProposal),
       ),
     ],
   };
@@ -163,7 +170,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
 function inputHint(_text: string, _state: State, facts: RunFacts): string {
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const labels = proposers.map((node) => node.label);
-  return `A value, and optionally a proposer (${labels.join(', ')}): 99 ${labels[0] ?? ''}`;
+  return `A value and an optional proposer (${labels.join(', ')}), such as 99 ${labels[0] ?? ''}`;
 }
 
 type Role = NodeView['roles'][number];

@@ -50,7 +50,7 @@ export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgram
 
 const programColumns = hostedColumns(hostedProgramCells);
 
-export const noHostedDecisionsReason = 'Hosted programs do not show what they decide.';
+export const noHostedDecisionsReason = 'Not available for hosted programs: the dashboard cannot see what they decide.';
 
 export const hostedScreen: ProtocolScreen = {
   ...logScreen,
@@ -60,7 +60,7 @@ export const hostedScreen: ProtocolScreen = {
   stateText: ({ processState }) => processState,
   cellText: nodeTables.guests.shortText,
   nodeRows,
-  wipeWarning: () => 'Its folder is empty.',
+  wipeWarning: () => 'It will start with an empty folder.',
   outcomeSegments,
   statisticsRows,
   messageColumnWidths: { label: 7, ballot: 0 },
@@ -86,7 +86,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const { roles, hostedNode, client } = node;
   if (client !== null) {
     return {
-      roleRows: [pageRow('role', 'client, a part of this program')],
+      roleRows: [pageRow('role', 'client, built into paxos-tui')],
       stateRows: [
         pageRow(
           'requests',
@@ -132,7 +132,9 @@ function statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Gl
       ? []
       : [{ text: `${formatThousands(traffic.outstandingOperations)} pending`, paint: warn }]),
     ...(cost === null ? [] : [{ text: `${cost.messagesPerRequest} messages each`, paint: dim }]),
-    ...(shownByAll === null ? [] : [{ text: `on all nodes after ${Math.round(shownByAll.medianMs)} ms`, paint: dim }]),
+    ...(shownByAll === null
+      ? []
+      : [{ text: `reaches all nodes in ${Math.round(shownByAll.medianMs)} ms`, paint: dim }]),
   ];
   const rightText = `${formatThousands(traffic.answeredOperations)} over`;
   const title = titleRow({ name: 'Requests', focused: false, parts, rightText, width, glyphs });

@@ -107,7 +107,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? `It comes back without a vote; "members remove ${node.node} add ${node.node}" adds it again.`
+      ? `It cannot vote until you add it again with "members remove ${node.node} add ${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
@@ -172,9 +172,9 @@ const membershipTexts = {
 
 function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterView): readonly PageRow[] {
   const parts: { readonly [part in ReplicaView['state']]: string } = {
-    idle: 'no; it knows no leader',
-    scouting: 'it is asking for promises',
-    leading: node.isLeader ? 'yes' : 'it believes so, but another node leads with a higher ballot',
+    idle: 'no, and it does not know who leads',
+    scouting: 'not yet: it is asking for promises (phase 1)',
+    leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
     following: 'no: it follows',
   };
   return [
@@ -188,25 +188,27 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
   const behind =
-    lag === 0 ? 'nothing' : `${formatThousands(lag)} slots${replica.isCatchingUp ? ', and it is asking for them' : ''}`;
+    lag === 0 ? 'nothing' : `${formatThousands(lag)} slots${replica.isCatchingUp ? ', which it is fetching' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),
     pageRow('ballot', node.ballot === null ? 'none' : formatBallotIn(facts, node.ballot)),
     pageRow(
       'promised',
-      node.promisedBallot === null ? 'nothing' : `nothing below ${formatBallotIn(facts, node.promisedBallot)}`,
+      node.promisedBallot === null
+        ? 'nothing'
+        : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
     ),
     pageRow('accepted', upTo(replica.lastAcceptedSlot)),
     pageRow('decided', upTo(replica.lastDecidedSlot)),
     pageRow('executed', upTo(replica.lastAppliedSlot)),
     pageRow('behind', behind),
-    pageRow('snapshot', replica.snapshotSlot === null ? 'none' : `of all slots below ${replica.snapshotSlot}`),
+    pageRow('snapshot', replica.snapshotSlot === null ? 'none' : `covers all slots below ${replica.snapshotSlot}`),
     pageRow(
       'history',
       replica.historyDigest === null
         ? 'empty'
-        : `${formatDigest(replica.historyDigest)}, equal at all replicas that have executed the same slots`,
+        : `digest ${formatDigest(replica.historyDigest)}, the same on all replicas that executed the same slots`,
     ),
   ];
 }
@@ -215,7 +217,7 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
   if (client === null) return [];
   const { invokedOperations, answeredOperations, lastOperation, lastResult, workload } = client;
   return [
-    pageRow('by itself', workload === null ? 'none: press p to send one' : workloadWords(workload)),
+    pageRow('workload', workload === null ? 'none: press p to send an operation' : workloadWords(workload)),
     pageRow('asked for', `${formatThousands(invokedOperations)} operations`),
     pageRow(
       'answered',
@@ -287,7 +289,7 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
   if (operation === '') return requestRejected(`Type an operation: ${operationUsage(app).join('; ')}.`);
   if (operation.length > operationLengthMax) {
     return requestRejected(
-      `An operation has at most ${operationLengthMax} characters, and this one has ${operation.length}.`,
+      `This operation is too long: ${operation.length} characters, and the limit is ${operationLengthMax}.`,
     );
   }
   const problem = isMembersOperation(operation)
@@ -304,7 +306,7 @@ function operationProblem(operation: string, app: AppName): string | null {
   const verbs = appVerbs(app);
   if (result.startsWith('no: ')) return `${capitalized(result.slice(4))}.`;
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
-  if (form !== undefined) return `Write it like this: ${form}. A word with spaces goes in "double quotes".`;
+  if (form !== undefined) return `Write it like this: ${form}. Put text that contains spaces in "double quotes".`;
   return `"${verb}" is not an operation of ${app}${didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`}`;
 }
 

@@ -69,7 +69,7 @@ const deadNodes = ({ facts }: TourScreenState, role: 'acceptor' | 'proposer'): r
 
 const deadProposerHint = (seen: TourScreenState): string | null =>
   deadNodes(seen, 'proposer').length > 0
-    ? 'The proposer is dead, and there is no other one here. Select it (j or k), and press r to restart it.'
+    ? 'The only proposer is dead. Select it (j or k), and press r to restart it.'
     : null;
 
 export const tourSteps: readonly TourStep[] = [
@@ -77,8 +77,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'ballot',
     setup: { type: 'play', commands: [friendsCommand] },
     task:
-      'Three friends choose a film, and you deliver every message. Press p, then Enter: Amy wants to ' +
-      'propose one. What does she need before she may name it?',
+      'Three friends choose a film, and you deliver every message. Amy wants to propose one. Press p, then ' +
+      'Enter. What does she need before she may name her film?',
     explanation:
       'A ballot: 1.Amy, a number that nobody else uses. Each later attempt takes a higher one, so ' +
       'everybody can tell which is newer. That is what a ballot is for.',
@@ -92,8 +92,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 1: Amy asks for promises. Enter delivers the selected message. Continue until she has ' +
       'promises from a majority, 2 of 3. What do they promise?',
     explanation:
-      'To reject every ballot below 1.Amy. They also report what they accepted before: nothing. Any ' +
-      'two majorities share a friend, so a later one learns what an earlier one did.',
+      'To reject every ballot below 1.Amy. They also report what they accepted before: nothing. Any two ' +
+      'majorities share a friend, so a later majority learns what an earlier one accepted.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -102,11 +102,11 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: promiseSetup },
     continues: true,
     task:
-      'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. ' +
-      'After which vote is that, and who knows it then?',
+      'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. How many ' +
+      'votes does that take, and who knows that it is chosen?',
     explanation:
-      'After the second vote: a majority has accepted it in one ballot, and that never changes. Nobody ' +
-      'knows it yet, since each friend knows only its own vote.',
+      'Two votes: a majority has then accepted Alien in one ballot, so it is chosen for good. Nobody knows it ' +
+      'yet, since each friend knows only its own vote.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -115,11 +115,11 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: chosenValueSetup },
     continues: true,
     task:
-      'Alien is chosen, but nobody knows it. Deliver votes (accepted) until somebody does. How ' +
-      'many votes does a friend need, and of which ballot?',
+      'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until somebody does. How ' +
+      'many votes does a friend need, and from which ballot?',
     explanation:
-      'Two, of the same ballot; its own vote is a message, too. That is all a learner does: it counts ' +
-      'votes up to a majority. Votes of different ballots together prove nothing.',
+      "Two, from the same ballot; even a friend's own vote arrives as a message. That is all a learner does: it " +
+      'counts votes until it has a majority. Votes from different ballots do not add up.',
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -127,10 +127,10 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Alien is chosen, but Cal does not know it. Select Cal (1 goes to the friends, G to the last), ' +
-      'press p and Enter: he wants Casablanca. Deliver until he may propose. What must he propose?',
+      'Alien is chosen, but Cal does not know it and wants Casablanca. Select Cal (press 1, then G), and press ' +
+      'p and Enter. Deliver messages until he has a majority of promises. Which film must he propose?',
     explanation:
-      'Alien. In any majority somebody has accepted it and reports it with the promise. Then Cal may ' +
+      'Alien. Every majority includes a friend who accepted Alien and says so in the promise. Then Cal may ' +
       'propose no other film. That is what phase 1 is for: what is chosen stays chosen.',
     isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
     offTrackReason: noMessagesHintForCal,
@@ -139,9 +139,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Amy accepted Alien in 1.Amy, Ben accepted Barbie in 1.Ben, and nothing is chosen. Let Cal propose (1, G, ' +
-      'p, Enter) and hear the promises of Amy and Ben, not his own. 1.Ben is higher than 1.Amy: the numbers are ' +
-      'equal, and Ben comes after Amy. Which film must he take?',
+      'Amy accepted Alien in 1.Amy, Ben accepted Barbie in 1.Ben, and nothing is chosen. 1.Ben is the higher ' +
+      'ballot: same round, but Ben comes after Amy. Let Cal propose (1, G, p, Enter) and get promises from Amy ' +
+      'and Ben, not from himself. Which film must he take?',
     explanation:
       'Barbie, from the highest ballot. If Alien had been chosen, Ben would have learned it and proposed ' +
       'Alien, too. So if a film is chosen, the highest ballot has it.',
@@ -151,8 +151,8 @@ export const tourSteps: readonly TourStep[] = [
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has a majority, but only one film was reported. Press u to go back, and ' +
-          'deliver the promises of Amy and Ben before his own.',
+        : 'Cal has a majority of promises, but they mention only one film. Press u to go back, and deliver the ' +
+          'promises of Amy and Ben before his own.',
   },
   {
     name: 'without-phase-1',
@@ -176,15 +176,16 @@ export const tourSteps: readonly TourStep[] = [
     name: 'restart',
     setup: { type: 'play', commands: [...chosenValueSetup, 'deliver Amy->Amy accepted', 'drop all accepted'] },
     task:
-      'Amy has promised, has voted, and counts votes for her film. Let her crash (X) and restart ' +
-      '(r). Look at her line: what did she forget, and what not?',
+      'Amy has promised and voted, and is counting the votes for her film. Let her crash (X) and restart (r). ' +
+      'Look at her row: what did she forget, and what does she remember?',
     explanation:
-      'Promise and vote are still there: she wrote them to disk before she sent them. She forgot only ' +
-      'the votes that she was counting, and a new ballot replaces them.',
+      'She remembers her promise and her vote: she wrote them to disk before she sent them. She forgot only the ' +
+      'votes that she was counting, and can collect new ones in a new ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
-        ? 'Her disk is gone, too: that is the next step. Press u to undo, and r to restart her with her disk.'
+        ? 'You also wiped her disk, which is the topic of the next step. Press u to undo, and r to restart her with ' +
+          'her disk.'
         : null,
   },
   {
@@ -194,8 +195,9 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben chose Alien. Let Ben crash (1, j, X) and restart with an empty disk ' +
       '(R). May he vote with Cal for another film now?',
     explanation:
-      'No, he no longer votes. He would promise Cal as if he had never voted, and the two could choose ' +
-      'another film. Paxos relies on what is on the disks. The challenge break-promises (P) is about that.',
+      'No, he no longer votes. Otherwise he would answer Cal as if he had never voted, and the two could choose ' +
+      'another film. Paxos relies on what is on the disks. See the challenge break-promises on the home screen ' +
+      '(P).',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -209,8 +211,9 @@ export const tourSteps: readonly TourStep[] = [
       "Amy may propose, but Cal's prepare is on its way. Deliver it to Ben first (j or k selects), and then Amy's " +
       'accept to Ben. What does he answer Amy, and what will she do?',
     explanation:
-      'He rejects it: he promised Cal. Amy takes a higher ballot, which stops Cal, and so on, perhaps ' +
-      'for ever. No rule is broken. So real systems wait for a random time or elect a leader. Challenge: endless-duel.',
+      'He rejects it: he promised Cal. Amy takes a higher ballot, which pre-empts Cal, and so on, perhaps for ' +
+      'ever, with no rule broken. That is why real systems wait a random time or elect a leader. Challenge: ' +
+      'endless-duel.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -234,7 +237,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
-        ? 'Two replicas are dead, and this step needs one. Press r to restart the selected one.'
+        ? 'Two acceptors are dead, but this step needs only one dead. Press r to restart the selected one.'
         : deadProposerHint(seen),
   },
   {
@@ -252,18 +255,18 @@ export const tourSteps: readonly TourStep[] = [
       seen.facts.verdict.stuck !== null,
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length === 1 && (seen.facts?.cluster.decree ?? 0) > 0
-        ? 'One dead acceptor stops nothing, as before. Kill another one, then press d.'
+        ? 'One dead acceptor does not stop Paxos, as you saw before. Kill another one, then press d.'
         : deadProposerHint(seen),
   },
   {
     name: 'no-op',
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
-      'A log: each slot holds one command, chosen by its own instance of Paxos. The first leader leaves ' +
-      'slot 0 empty and dies. Press 4 for the slots and g for the first. What does the next leader put there?',
+      'In a log, each slot holds one command, chosen by its own instance of Paxos. The first leader leaves slot ' +
+      '0 empty and dies. Press 4 to list the slots and g to go to slot 0. What does the next leader put in it?',
     explanation:
-      'A no-op, a command that does nothing. Replicas execute slots in order, so they cannot pass a ' +
-      'gap until it is filled. P goes home, ] to three tasks on logs.',
+      'A no-op, a command that does nothing. Replicas execute slots in order, so they cannot pass a gap until ' +
+      'it is filled. Press ] for three more tasks about logs, or P for the home screen.',
     isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
   },
 ];
@@ -324,14 +327,14 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   2: {
     quirk: 'promise-omits-accepted',
     explanation:
-      'It is rule 2: a friend does not report its vote with its promise, so the next ' +
-      'proposer believes that it may propose its own film.',
+      'It is rule 2: a friend leaves its earlier vote out of its promise, so the next proposer believes that it ' +
+      'may propose its own film.',
   },
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'It is rule 3: friends break their promise to reject lower ballots. What they reported to a later ' +
-      'proposer is no longer true, and a lower ballot can choose another film.',
+      'It is rule 3: friends accept lower ballots that they promised to reject. The later proposer never hears ' +
+      'of these votes, so a lower ballot can choose another film.',
   },
 };
 
@@ -362,8 +365,9 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'One rule is broken. Which? 1: promises are lost in a crash. 2: a promise does not report what ' +
-      'was accepted. 3: friends accept below their promise. Play until you know, then type :answer and the number.',
+      'One rule is broken. Which? 1: promises are lost in a crash. 2: a promise omits what was accepted. 3: ' +
+      'friends accept ballots that they promised to reject. Play until you know, then type :answer and the ' +
+      'number.',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -391,7 +395,8 @@ export const challenges: readonly TourStep[] = [
       if (playState === null) return null;
       if (playState.chosenValues.length > 0) return 'A film is chosen: the duel is over. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'No acceptor had rejected this proposer, so a new ballot (n) is not a duel yet. Press u to undo it.'
+        ? 'You started a new ballot by hand (n). In a duel, a proposer retries only after it is rejected. Press u ' +
+            'to undo it.'
         : null;
     },
     fewestCommands: 40,
@@ -409,9 +414,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica took a higher ballot and asked for promises once, for all slots. It proposed again ' +
-      'what the promises reported, so nothing that was chosen is lost. Go back with { and press A: kill another ' +
-      'one, and V compares both stories.',
+      'Another replica took a higher ballot and ran phase 1 once for all slots. It proposed the values in the ' +
+      'promises again, so no chosen command is lost. To try killing another replica, go back with { and press ' +
+      'A; V compares the two runs.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -423,7 +428,7 @@ export const logTourSteps: readonly TourStep[] = [
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
       return isFollower
-        ? 'The leader, marked L, is still running. Restart the dead one (r), then kill the leader.'
+        ? 'The leader, marked L, is still running. Restart the dead replica (r), then kill the leader.'
         : null;
     },
   },
@@ -434,19 +439,19 @@ export const logTourSteps: readonly TourStep[] = [
       'Kill r2 (X) and restart it with an empty disk (R, y). It learns the log, but has no vote: it ' +
       'forgot its promises. Add it again: type :members remove 2 add 2',
     explanation:
-      'The members are changed by a command in the log, so all agree from which slot on. r2 is now a ' +
-      'new member, which cannot break promises of the old one.',
+      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. r2 ' +
+      'now counts as a new member, so it cannot break the promises of the old r2.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
     name: 'one-order',
     setup: { type: 'preset', name: 'multicast-loss', isSimulated: true },
     task:
-      'Two clients submit a hundred lines each, and every tenth datagram is lost. Press p and submit ' +
-      'your own line. Do both learners print it, and at the same position?',
+      'Two clients submit a hundred lines each, and 10% of the datagrams are lost. Press p and submit your own ' +
+      'line. Do both learners print it, and at the same position?',
     explanation:
-      'Yes. Paxos assigns each line to a slot, and learners print all slots in order. They ask ' +
-      'again for what was lost. This is an atomic broadcast.',
+      'Yes. Paxos assigns each line to a slot, and learners print all slots in order. If a message is lost, ' +
+      'they ask for it again. This is an atomic broadcast.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

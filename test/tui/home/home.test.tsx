@@ -115,7 +115,7 @@ describe('words', () => {
     expect(shownEntries(withHomeFilter(home, 'leader hole')).map(({ name }) => name)).toContain('skip-slot');
     const first = withHomeFilter(createHome(home.entries), 'qwertz');
     expect(draw(first, 80, 23).join('\n')).toContain('Searching for "qwertz" ...');
-    expect(draw(withHomeEntries(first, home.entries), 80, 23).join('\n')).toContain('Nothing fits these words.');
+    expect(draw(withHomeEntries(first, home.entries), 80, 23).join('\n')).toContain('Nothing matches your search.');
   });
 });
 

@@ -73,7 +73,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /only one film was reported\. Press u to go back/,
+      /they mention only one film\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -83,7 +83,7 @@ const played: { readonly [name: string]: Played } = {
   restart: {
     wrong: ['crash Amy'],
     right: ['restart Amy'],
-    astray: [['crash Amy', 'restart Amy wiped'], /^Her disk is gone, too/],
+    astray: [['crash Amy', 'restart Amy wiped'], /^You also wiped her disk/],
   },
   'lost-disk': {
     wrong: ['crash Ben', 'restart Ben'],
@@ -109,7 +109,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /not a duel yet\. Press u to undo it/,
+      /retries only after it is rejected\. Press u to undo it/,
     ],
   },
 };
