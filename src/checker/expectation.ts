@@ -69,7 +69,7 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** Explains a failed expectation if no obstacle is known. */
-export const noReasonFoundText = 'no reason was found; the cluster may only need more time';
+export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
 
 /**
  * Returns the reason why the expected outcome was not reached; null if it was reached. If the preset expects no
@@ -161,7 +161,7 @@ function allLearnedText(view: ClusterView): string {
   if (!hasLearnedLines)
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const lost = submittedCount - orderedLineCount;
-  const gone = lost === 0 ? '' : `, except ${formatQuantity(lost, 'value')} of clients that ended`;
+  const gone = lost === 0 ? '' : `, except ${formatQuantity(lost, 'value')} from clients that exited`;
   return `${labels} learned all ${formatQuantity(submittedCount, 'submitted value')}${gone}, in the same order`;
 }
 
@@ -249,7 +249,7 @@ class LogAnswerTracker {
     if (first !== undefined) {
       const sum = (pick: 'answered' | 'asked'): number => open.reduce((total, each) => total + each[pick], 0);
       const who = open.length === 1 ? labelOf(view, first.node) : formatQuantity(open.length, 'client');
-      return `${sum('answered')} of ${formatQuantity(sum('asked'), 'operation')} of ${who} have an answer`;
+      return `${sum('answered')} of ${formatQuantity(sum('asked'), 'operation')} from ${who} have been answered`;
     }
     if (!this.#tellsSlots) return null;
     const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
@@ -257,7 +257,7 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but no report shows yet what ${who} executed`;
+      return `every operation is answered, but the latest reports from ${who} have not arrived yet`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);

@@ -87,14 +87,14 @@ export function sortAgreementFirst(verdict: Verdict): Verdict {
 const decreePropertySentences = {
   agreement: 'no two nodes decided different values in one decree',
   validity: 'every proposed or decided value was submitted by a client',
-  integrity: 'no node changed its decision, not even in a restart',
-  'promise-monotone': 'no acceptor lowered its promise, not even in a restart',
+  integrity: 'no node changed its decision, even after a restart',
+  'promise-monotone': 'no acceptor lowered its promise, even after a restart',
   'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
   'one-value-per-ballot': 'no ballot carried two values',
   'safe-at': 'each proposal was allowed by the promises that its proposer had received',
-  'chosen-means-quorum': 'no proposer called a value chosen without the votes of a quorum in one ballot',
+  'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'whenever there were no faults for long enough, everybody learned the decision',
+  progress: 'everybody learned the decision once faults had stopped for long enough',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -127,7 +127,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...decreePropertySentences,
 }).map(([word, sentence]) => ({
   word,
-  text: `A property that the checker watches: ${sentence}.`,
+  text: `A property that the checker verifies: ${sentence}.`,
   screenLocation: 'header, after VIOLATED',
 }));
 
@@ -136,7 +136,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values in the same line',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'every learned value was submitted while a quorum of acceptors ran',
+  'needs-quorum': 'every learned value was submitted while a quorum of acceptors was running',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -145,23 +145,23 @@ export const coursePropertyNames = Object.keys(coursePropertySentences) as reado
 
 /** The properties that other hosted programs must have, each as a sentence without a full stop. */
 const hostedPropertySentences = {
-  'well-formed': 'the programs printed nothing but messages, and each answer had the form that the workload asks for',
-  'same-payload': 'each answer held what had been sent',
-  'unique-ids': 'no id was given twice',
-  'nothing-invented': 'each read held only values that had been added',
+  'well-formed': 'the programs printed only messages, and each answer had the format that the workload requires',
+  'same-payload': 'each answer echoed what the client had sent',
+  'unique-ids': 'no id was handed out twice',
+  'nothing-invented': 'each read returned only values that had been added',
   'nothing-lost': 'every acknowledged value is in the final read of every node',
   'right-sum': 'each final read returned the sum of all additions',
   linearizability: 'each operation took effect at one moment between its call and its answer',
-  'unique-offsets': 'no offset of a key was given to two messages',
+  'unique-offsets': 'no two messages of one key got the same offset',
   'nothing-skipped': 'no poll skipped an acknowledged message and returned a later one',
-  'growing-offsets': 'each poll returned growing offsets, none below the one that was asked for',
-  'committed-offsets': 'no committed offset was higher than what clients had committed',
+  'growing-offsets': 'each poll returned increasing offsets, none below the requested offset',
+  'committed-offsets': 'no node returned a committed offset higher than any that clients had committed',
   'read-uncommitted': 'no transactions overwrote each other in a cycle (G0)',
   'read-committed': 'no transaction read an aborted or unfinished write, or depended on itself (G1)',
   'snapshot-isolation': 'each transaction read one snapshot, and no write was lost (G-single)',
   serializable: 'some order of the transactions explains all reads (G2)',
   'strict-serializable': 'some order of the transactions explains all reads and respects real time',
-  agreement: 'all answers held the same decided value',
+  agreement: 'all answers contained the same decided value',
   validity: 'the decided value was one that a client had proposed',
   invariants: 'each invariant of the protocol held after every step',
 } as const;

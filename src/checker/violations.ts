@@ -93,7 +93,7 @@ export class Violations {
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
       const label = this.#paperLabel(property);
       this.#unexplained.add(
-        `${text}${label}: the last reports of ${this.label(lost)} are lost, and they may explain this`,
+        `${text}${label}: this may be a false alarm, since the last reports from ${this.label(lost)} are lost`,
       );
     }
   }
@@ -169,7 +169,7 @@ export function missingReportsText(
 
 /** Returns the sentence saying that a node's steps before its first report are known only from other nodes. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the steps of ${violations.label(node)} before its first report are known only from other nodes`;
+  `what ${violations.label(node)} did before its first report is known only from other nodes' reports`;
 
 /** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
@@ -197,6 +197,6 @@ export const shortenedText = (text: string): string =>
  */
 export const determinismHint = (app: AppName): string =>
   app === 'custom'
-    ? '; your state machine is not deterministic: apply may depend on nothing but the state and the command, ' +
+    ? '; your state machine is not deterministic: apply must depend only on the state and the command, ' +
       'not on the clock, random numbers or files'
     : '';

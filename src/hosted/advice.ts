@@ -77,7 +77,9 @@ export class TrafficMonitor {
     };
     this.#latestText = words([...this.#sent]);
     const text =
-      floods.length === 0 ? null : `${sendersText(floods)} ${words(floods)}: is there a loop without a pause?`;
+      floods.length === 0
+        ? null
+        : `${sendersText(floods)} ${words(floods)}: does the program send in a loop without pausing?`;
     for (const [name] of floods) this.#reported.add(name);
     this.#sent = new Map();
     this.#requests = 0;

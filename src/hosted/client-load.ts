@@ -130,8 +130,7 @@ export class ClientLoad {
         silent.length === 0
           ? 'all nodes refuse the requests'
           : `no answer from ${formatList(silent.map(({ name }) => name))}`;
-      if (round === 0)
-        run.note('info', `${problem}: clients repeat their requests for up to ${recoveryTimeoutMs / 1_000} s`);
+      if (round === 0) run.note('info', `${problem}: the clients will retry for up to ${recoveryTimeoutMs / 1_000} s`);
       await run.sleep(finalReadIntervalMs);
     }
   }

@@ -70,7 +70,7 @@ async function startRun<Node extends ProgramNode>({
 }: HostedClusterOptions<Node>): Promise<HostedStartResult> {
   for (const remark of remarks) run.note('warning', remark);
   const failure = await start();
-  if (run.isClosed) return { ok: false, reason: 'the run was ended before it began', problem: 'ended' };
+  if (run.isClosed) return { ok: false, reason: 'the run was stopped during startup', problem: 'ended' };
   if (failure === null) return { ok: true };
   run.endReason = failure.reason;
   void run.close().catch(() => {}); // The caller also closes the run, and gets the same error.
@@ -84,7 +84,7 @@ function handleRequest<Node extends ProgramNode>(
   const { run, network, preset, programs } = options;
   if (run.isClosed) return requestRejected('the run has ended');
   if (isNodeFault(request))
-    return requestRejected('this fault works only in our own nodes: kill or pause the hosted program instead');
+    return requestRejected('this fault works only on built-in nodes: kill or pause the hosted program instead');
   switch (request.type) {
     case 'kill':
     case 'stop':
@@ -124,7 +124,7 @@ function handleRequest<Node extends ProgramNode>(
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)
-    ? `${labelOf(layout, node)} is a part of paxos-tui, not a process of its own`
+    ? `${labelOf(layout, node)} runs inside paxos-tui and has no process of its own`
     : unknownNodeText(node);
 
 function setFaults<Node extends ProgramNode>(

@@ -42,7 +42,7 @@ export type StartFailure = { readonly reason: string; readonly problem: 'no such
 export function summarizeFailures(results: readonly (StartFailure | null)[]): StartFailure | null {
   const [first, ...others] = results.filter((failure) => failure !== null);
   if (first === undefined || others.length === 0) return first ?? null;
-  return { ...first, reason: `${first.reason}; ${others.length} more did not start` };
+  return { ...first, reason: `${first.reason}; ${others.length} more did not start either` };
 }
 
 type ProgramsOptions<Node extends ProgramNode> = {
@@ -137,7 +137,8 @@ export class HostedPrograms<Node extends ProgramNode> {
     if (program !== null && program.requestedEnd === null) this.signal(node, 'kill');
     await node.exited;
     if (run.isClosed) return requestRejected('the run has ended');
-    if (node.incarnation !== incarnation) return requestRejected(`${node.name} was restarted by someone else already`);
+    if (node.incarnation !== incarnation)
+      return requestRejected(`${node.name} has already been restarted by another request`);
     const failure = await start(node);
     if (failure === null) return requestAccepted;
     run.note('warning', failure.reason);

@@ -150,7 +150,7 @@ export class HostedRun {
     if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
     this.#extensions++;
     const why = 'other programs keep this machine busy, and this run has no result yet';
-    this.note('info', `${why}: the run goes on for ${limitMs / 1_000} s more`);
+    this.note('info', `${why}: extending the run by ${limitMs / 1_000} s`);
     return true;
   }
 
@@ -203,7 +203,7 @@ export class HostedRun {
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;
-    this.note('info', `${how}: from now on, the programs do not have to keep running`);
+    this.note('info', `${how}: the programs may exit now`);
     this.#resolveFinished(atMs);
   }
 

@@ -167,7 +167,7 @@ class HostedSession {
         const failure = await this.#startPrograms(others);
         if (failure !== null || this.#run.isClosed) return failure;
         this.#phase = 'running';
-        this.#run.note('info', `${formatQuantity(nodes.length, 'program')} answered init: clients begin`);
+        this.#run.note('info', `${formatQuantity(nodes.length, 'program')} answered init: starting the clients`);
         this.#watchTraffic();
         this.#load.start();
         if (plan.nemesis.length > 0) {
@@ -185,7 +185,7 @@ class HostedSession {
       },
       restart: (node, wipe) => this.#restart(node, wipe),
       propose: (value, client) => this.#sendTypedRequest(value, client),
-      loadRefusalReason: 'the clients of hosted programs send requests by themselves: --rate sets how many',
+      loadRefusalReason: 'the clients of hosted programs send requests automatically: set the rate with --rate',
     });
   }
 
@@ -263,7 +263,7 @@ class HostedSession {
 
   #restart(node: HostedNode, wipe: boolean): Promise<SessionAnswer> | SessionAnswer {
     if (wipe && this.#plan.folder !== null)
-      return requestRejected('all programs share the folder of --cwd, so it cannot be emptied for one of them');
+      return requestRejected('cannot wipe the disk of one program: all programs share the --cwd folder');
     return this.#programs.restart(node, () => {
       if (wipe) wipeDisk(this.#folderOf(node));
       return this.#start(node);
@@ -367,7 +367,7 @@ class HostedSession {
     const client = [...this.#clients.values()].find(
       ({ participant, isFree }) => isFree && (wished === null || participant.node === wished),
     );
-    if (client === undefined) return requestRejected('all clients wait for an answer: try again in a moment');
+    if (client === undefined) return requestRejected('all clients are waiting for an answer: try again in a moment');
     void client.sendRequest({ ...body });
     return requestAccepted;
   }
@@ -403,14 +403,14 @@ class HostedSession {
     if (program !== null && program.unreadBytes > 0 && !program.isPaused && !node.isSlowReaderReported) {
       node.isSlowReaderReported = true;
       const size = `${formatThousands(Math.ceil(program.unreadBytes / 1_000))} kB`;
-      this.#run.note('warning', `${name} reads more slowly than others write to it: ${size} of input are waiting`);
+      this.#run.note('warning', `${name} cannot keep up with its input: ${size} are waiting to be read`);
     }
     const states = this.#programs.nodes.map((each) => ({
       isUp: each.isUp,
       isPaused: each.program?.isPaused === true,
     }));
     if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
-    const advice = 'try fewer nodes, a lower --rate, or longer pauses before a message is sent again';
+    const advice = 'try fewer nodes, a lower --rate, or longer pauses before resending a message';
     this.#run.noteProcessorShortage(`. They send ${this.#traffic.trafficText()}: ${advice}`);
   }
 
@@ -467,10 +467,10 @@ const missingShebangText = 'the file has no first line such as #!/usr/bin/env py
 /** Describes the output of a program that did not answer `init`, and the probable mistake. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {
   if (firstInvalidLine !== null) return `it printed a line that is not a message (${firstInvalidLine})`;
-  if (hasPrinted) return 'it printed other messages';
+  if (hasPrinted) return 'it printed messages, but no init_ok in reply to init';
   const begun = program.unfinishedLine();
   if (begun === '') {
-    const advice = 'a program must flush its output after each line, and many languages do so only on request';
+    const advice = 'a program must flush its output after each line, which many languages do not do by default';
     return `it printed nothing: ${advice}${program.bufferedOutputHint()}`;
   }
   const advice = begun.trimStart().startsWith('{')

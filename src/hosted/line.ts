@@ -26,7 +26,7 @@ export function parseProgramLine(text: string, isParticipant: (name: string) => 
     // `}{"` may also be part of a string, so the line counts as two messages only if its first part is valid JSON by
     // itself.
     if (second !== undefined && isJson(first)) {
-      return invalidLine('two messages in one line, as when threads print at the same time without a lock');
+      return invalidLine('two messages in one line, perhaps from threads that print without a lock');
     }
     return invalidLine('not JSON');
   }

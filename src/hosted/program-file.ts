@@ -7,7 +7,7 @@ export function programFileProblem(name: string, file: string): string | null {
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return `${name}: there is no such file`;
   if (!stats.isFile()) return `${name}: expected a program, found a folder`;
-  if (!isExecutable(file)) return `${name}: the file is not executable: ${chmodCommand([name])}`;
+  if (!isExecutable(file)) return `${name}: the file is not executable: run ${chmodCommand([name])}`;
   const problem = firstLineProblem(file);
   return problem === null ? null : `${name}: ${problem}`;
 }
@@ -60,7 +60,7 @@ export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null 
 }
 
 const windowsLineEndsText =
-  'the file has Windows line endings, so the system does not find its interpreter: save it with \\n line endings';
+  'the file has Windows line endings, so the system cannot find its interpreter: save it with \\n line endings';
 
 /**
  * Returns the reason why the system cannot run the script, or null. The reason is a clause that follows the name of the
@@ -72,7 +72,7 @@ export function firstLineProblem(file: string): string | null {
   if (line.hasWindowsLineEnd) return windowsLineEndsText;
   const [interpreter = ''] = line.interpreterCommand;
   const isThere = !interpreter.startsWith('/') || statSync(interpreter, { throwIfNoEntry: false }) !== undefined;
-  return isThere ? null : `its first line names ${interpreter}, which does not exist`;
+  return isThere ? null : `its #! line names ${interpreter}, which does not exist`;
 }
 
 function readFileHead(file: string): string | null {

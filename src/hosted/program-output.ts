@@ -45,9 +45,7 @@ const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b
  */
 export function lastErrorText(line: string): string {
   if (line === '') return '';
-  const advice = missingInputPattern.test(line)
-    ? ' (the program asks for input, but a hosted program has no user)'
-    : '';
+  const advice = missingInputPattern.test(line) ? ' (a hosted program cannot ask a user for input)' : '';
   return `; its last output: ${line}${advice}`;
 }
 

@@ -195,7 +195,7 @@ export class Program {
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
-    return ` (your environment sets ${flushVariable}; hosted programs do not get it, since it would hide this mistake)`;
+    return ` (your ${flushVariable} is not passed on to hosted programs, since it would hide a missing flush)`;
   }
 
   #runsPython(): boolean {

@@ -67,7 +67,11 @@ export function parseSchedule(text: string): ParsedSchedule {
     if (setting === null) {
       const [, count, workload] = /^cluster nodes=(\d{1,3}) workload=([\w-]+)\s*$/.exec(line) ?? [];
       if (count === undefined || workload === undefined)
-        return { ok: false, line: index + 1, reason: 'expected "cluster nodes=3 workload=consensus" as first command' };
+        return {
+          ok: false,
+          line: index + 1,
+          reason: 'expected "cluster nodes=3 workload=consensus" as the first command',
+        };
       setting = { workload, nodeCount: Number(count) };
       continue;
     }
@@ -76,7 +80,7 @@ export function parseSchedule(text: string): ParsedSchedule {
       return {
         ok: false,
         line: index + 1,
-        reason: `expected ask, deliver, lose, kill, restart, wait or read-all with what it needs, found ${line}`,
+        reason: `expected ask, deliver, lose, kill, restart, wait or read-all with valid arguments, found ${line}`,
       };
     commands.push(command);
   }

@@ -238,7 +238,7 @@ export class Hunt {
     isFresh: boolean,
     use: (cluster: HuntedCluster) => Promise<Result>,
   ): Promise<Result | { readonly startProblem: string }> {
-    if (this.#isClosed) return { startProblem: 'the search was ended' };
+    if (this.#isClosed) return { startProblem: 'the search was stopped' };
     const folder = join(this.#program.folder, String(this.#clusterCount++));
     const reused = this.#isReusable && !isFresh ? this.#idle.pop() : undefined;
     const cluster = reused ?? new HuntedCluster(this.#program, folder);

@@ -224,7 +224,7 @@ export class HuntedCluster {
   }
 
   async #start(node: HuntedNode): Promise<string | null> {
-    if (this.#isClosed) return 'is not started: the cluster was ended';
+    if (this.#isClosed) return `${node.name} was not started: the cluster has been stopped`;
     node.incarnation++;
     node.sequence = 0;
     const exited = node.program === null ? this.#launch(node) : node.exited;
@@ -302,7 +302,7 @@ export class HuntedCluster {
       const line = parseProgramLine(text, (name) => this.#participants.has(name));
       if (!line.ok) {
         effects.push({ type: 'print', text: `${line.problem}: ${text}`, isStray: true });
-        this.#happened.push(`${node.name} prints a line that is no message: ${line.problem}: ${text}`);
+        this.#happened.push(`${node.name} prints a line that is not a message: ${line.problem}: ${text}`);
         continue;
       }
       if (line.dest === hostName) {

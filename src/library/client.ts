@@ -74,7 +74,7 @@ class ClusterClient implements Client {
   #sendToStore(command: string, options: RequestOptions): Promise<string> {
     const app = this.connection.configuration.log?.app;
     if (app === 'kv') return this.submit(command, options);
-    return Promise.reject(new PaxosError(`${command}: the cluster has no key-value store; use submit`, false));
+    return Promise.reject(new PaxosError(`${command}: the cluster has no key-value store; use submit()`, false));
   }
 
   async #send(unit: DecisionUnit, text: string, options: ProposeOptions): Promise<string> {
@@ -102,8 +102,8 @@ class ClusterClient implements Client {
 }
 
 const wrongMethodTexts: { readonly [Unit in DecisionUnit]: string } = {
-  decree: 'this cluster decides single values; use propose',
-  slot: 'this cluster replicates a log; use submit',
+  decree: 'this cluster decides single values; use propose()',
+  slot: 'this cluster replicates a log; use submit()',
 };
 
 const shortened = (text: string): string => (text.length > 60 ? `${text.slice(0, 60)}...` : text);
@@ -170,7 +170,7 @@ class PendingRequests {
 
   #reject(id: string, reason: string, mayHaveHappened: boolean, options?: ErrorOptions): void {
     const request = this.#take(id);
-    const known = mayHaveHappened ? 'it may have been executed, or may still be' : 'it was not executed';
+    const known = mayHaveHappened ? 'it may have been executed, or may be executed later' : 'it was not executed';
     request?.reject(new PaxosError(`${shortened(request.text)}: ${reason}; ${known}`, mayHaveHappened, options));
   }
 

@@ -60,13 +60,13 @@ export async function openConnection(
 ): Promise<Connection> {
   const running = key === undefined ? await listRunningClusters() : [];
   if (config === undefined)
-    return attachToOnly(running, 'you have no running cluster: paxos-tui run2 starts one', listener);
+    return attachToOnly(running, 'you have no running cluster: start one with paxos-tui run2', listener);
   const described = describeCluster(config, presetsFolder);
   const matching = running.filter(({ preset }) => preset.name === config || hasSameAddresses(preset, described));
   if (matching.length > 0) return attachToOnly(matching, '', listener);
   if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
   if (described.configuration.log !== undefined) return openLogClient(config, key, app, listener);
-  throw new PaxosError(`${config}: no such cluster runs; paxos-tui ${config} starts it`, false);
+  throw new PaxosError(`${config}: this cluster is not running; start it with paxos-tui ${config}`, false);
 }
 
 function describeCluster(config: string, presetsFolder: string): Preset {
@@ -110,10 +110,14 @@ async function attachToOnly(
   const [only] = clusters;
   if (only === undefined) throw new PaxosError(noneText, false);
   const names = formatList(clusters.map(({ preset }) => preset.name));
-  if (clusters.length > 1) throw new PaxosError(`several clusters run (${names}): name one with config`, false);
+  if (clusters.length > 1)
+    throw new PaxosError(`several clusters are running (${names}): choose one with the config option`, false);
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
-    throw new PaxosError(`${preset.name} reports no answers at the trace level ${preset.trace}`, false);
+    throw new PaxosError(
+      `${preset.name} runs with trace: ${preset.trace}, but a client needs trace: steps to get its answers`,
+      false,
+    );
   const attached = await attachSession(only.url);
   if (!attached.ok) throw new PaxosError(attached.reason, false);
   const { session } = attached;
@@ -144,7 +148,10 @@ async function attachToOnly(
 
 // Connections to nodes that were started by hand. This program becomes a client of these nodes.
 
-const noDecrees = async (): Promise<SessionAnswer> => ({ ok: false, reason: 'a log has no decrees to open' });
+const noDecrees = async (): Promise<SessionAnswer> => ({
+  ok: false,
+  reason: 'cannot open a new decree: this cluster replicates a log',
+});
 
 async function openLogClient(
   config: string,

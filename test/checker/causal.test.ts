@@ -144,7 +144,7 @@ describe('lost reports', () => {
     expect(verdictOf(without(script, promised)).violations).toMatchObject([
       {
         property: 'promise-monotone',
-        text: 'a2 forgot in its restart that it promised 1.p0',
+        text: 'a2 restarted and forgot that it promised 1.p0',
         evidence: [{ node: p0, text: 'a2 promised 1.p0 (received by p0)' }, { node: a2 }],
       },
     ]);

@@ -33,7 +33,7 @@ describe('an acceptor that starts again', () => {
     script.exits(a2);
     script.restarts(a2, []);
     expect(verdictOf(script.records).violations).toMatchObject([
-      { property: 'promise-monotone', text: 'a2 forgot in its restart that it promised 1.p0' },
+      { property: 'promise-monotone', text: 'a2 restarted and forgot that it promised 1.p0' },
     ]);
   });
 
@@ -42,7 +42,7 @@ describe('an acceptor that starts again', () => {
     script.exits(a2);
     script.restarts(a2, [onDiskPromise('1.0')]);
     expect(verdictOf(script.records).violations).toMatchObject([
-      { property: 'promise-monotone', text: 'a2 forgot in its restart that it accepted 1.p0 = x' },
+      { property: 'promise-monotone', text: 'a2 restarted and forgot that it accepted 1.p0 = x' },
     ]);
   });
 
@@ -62,7 +62,7 @@ describe('an acceptor that starts again', () => {
     expect(verdictOf(script.records).violations).toMatchObject([
       {
         property: 'promise-monotone',
-        evidence: [{ text: 'a2 started without its earlier disk' }, { text: 'a2 sent promise 2.p1' }],
+        evidence: [{ text: 'a2 restarted without its old disk' }, { text: 'a2 sent promise 2.p1' }],
       },
     ]);
   });

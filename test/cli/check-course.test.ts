@@ -47,7 +47,7 @@ test('a swap is named with its line and both values, and ends with 1', async () 
   const { code, stdout } = await check('--course', learn1, swapped, '--proposed', prop1, prop2);
   expect(code).toBe(1);
   expect(stdout).toMatch(/^check 1 {2}same-order +Failed +learn1 and swapped are not the same$/m);
-  expect(stdout).toMatch(/^ {11}line 1: learn1 has "7", swapped has "5"; lines 1 and 2 have changed places$/m);
+  expect(stdout).toMatch(/^ {11}line 1: learn1 has "7", swapped has "5"; lines 1 and 2 are swapped$/m);
   expect(stdout).toMatch(/\n\n1 check failed: same-order\n$/);
 });
 
@@ -62,11 +62,13 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   const rest = ['--proposed', prop1, prop2, '--acceptors', '1'];
   const nothing = await check('--course', ...empty, ...rest);
   expect(nothing.stdout).toMatch(
-    /^check 3 {2}all-learned +Failed +nothing was learned, which is correct with 1 of 3 /m,
+    /^check 3 {2}all-learned +Failed +nothing was learned, which is correct with only 1 of 3 /m,
   );
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);
-  expect(something.stdout).toMatch(/^ {11}learn2, line 1: "7" was learned with 1 of 3 acceptors, and 2 lines more$/m);
+  expect(something.stdout).toMatch(
+    /^ {11}learn2, line 1: "7" was learned with only 1 of 3 acceptors \(and 2 more lines\)$/m,
+  );
   expect(something.code).toBe(1);
 });
 

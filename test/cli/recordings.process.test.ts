@@ -91,7 +91,7 @@ describe('why', () => {
     await expect(stdout).toMatchFileSnapshot('golden/why-undecided.txt');
     expect(await runHere('why', rightlyUndecided)).toMatchObject({ code: 0, stdout });
     expect((await runHere('why', twoDecrees, '1')).stdout).toMatch(
-      /^Decree 1 is not decided\.\n[\s\S]*no proposer began/,
+      /^Decree 1 is not decided\.\n[\s\S]*no proposer has started/,
     );
   });
 

@@ -69,7 +69,7 @@ test('a partition that leaves no group a proposer and a quorum stops the decree,
   await seen.untilSome((record) => isStepOf(record, 1) && sends(record, 'promise'));
   expect(seen.records.some((record) => record.node !== 1 && sends(record, 'promise'))).toBe(false);
   expect(verdictOf(seen).stuck).toBe(
-    'because of the partition, no proposer reaches a quorum (2 of 3 acceptors): p0 reaches a1',
+    'because of the partition, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a1',
   );
   await ask({ type: 'partition', groups: [] });
   await Promise.all([4, 5].map((node) => decides(seen, node)));

@@ -58,11 +58,11 @@ test.each([
 });
 
 test.each([
-  ["b'12'", 'as Python prints bytes: print value.decode() instead'],
+  ["b'12'", 'which is a Python bytes object: print value.decode() instead'],
   ['"12"', 'with quotes around the value: print the value without quotes'],
   ['12\r', 'with a Windows line ending: end lines with \\n alone'],
   [' 12', 'with spaces around the value: print the value without spaces'],
-  ['learned 12', expect.stringContaining('with other words beside the value')],
+  ['learned 12', expect.stringContaining('with extra text next to the value')],
   ['13', null],
 ])('a learner that prints %j is told how to print', (line, advice) => {
   expect(outputMistakeAdvice(line, (value) => value === '12')).toEqual(advice);
@@ -96,7 +96,7 @@ describe('a folder is read before anything in it is started', () => {
 
 test('a program that wanted somebody to type is told that nobody does', () => {
   expect(lastErrorText('EOFError: EOF when reading a line')).toMatch(
-    /the program asks for input, but a hosted program has no user\)$/,
+    /\(a hosted program cannot ask a user for input\)$/,
   );
   expect(lastErrorText('KeyError: 3')).toBe('; its last output: KeyError: 3');
   expect(lastErrorText('')).toBe('');

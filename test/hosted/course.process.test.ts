@@ -83,8 +83,13 @@ describe.concurrent('right programs hold', () => {
 
 describe.concurrent('wrong programs are told what they do', () => {
   const programs = [
-    ['bytes', [], 1, /only-submitted: l\d printed "b'\d+'", as Python prints bytes: print value.decode\(\) instead/],
-    ['words', [], 1, /printed "Learned value: \d+", with other words beside the value/],
+    [
+      'bytes',
+      [],
+      1,
+      /only-submitted: l\d printed "b'\d+'", which is a Python bytes object: print value.decode\(\) instead/,
+    ],
+    ['words', [], 1, /printed "Learned value: \d+", with extra text next to the value/],
     ['twice', [], 1, /once-each: l\d printed "\d+" twice, but it was submitted once/],
     [
       'right',

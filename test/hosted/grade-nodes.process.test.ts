@@ -34,9 +34,7 @@ test('the program of each folder is started for each node, and told apart from o
   expect(stdout).toMatch(/^ben +ok +1 of 1$/m);
   expect(stdout).toMatch(/also: node\.sh is not executable, but this run works anyway. To correct this: chmod \+x /);
   expect(stdout).toMatch(/^cem +- +0 of 1$/m);
-  expect(stderr).toMatch(
-    /cem\/node\.sh: the file has Windows line endings, so the system does not find its interpreter/,
-  );
+  expect(stderr).toMatch(/cem\/node\.sh: the file has Windows line endings, so the system cannot find its interpreter/);
   expect(readFileSync(csv, 'utf8')).toMatch(/^ann,1,1,passed,/m);
   expect(code).toBe(1);
 });
@@ -75,7 +73,7 @@ test('recordings of two never have one name', () => {
 
 test.each([
   ['#!/usr/bin/env python3\r\nimport sys\r\n', /Windows line endings/],
-  ['#!/nowhere/python3 -u\n', /its first line names \/nowhere\/python3, which does not exist/],
+  ['#!/nowhere/python3 -u\n', /its #! line names \/nowhere\/python3, which does not exist/],
   ['#! /bin/sh -e\n', null],
   ['print("hi")\n', null],
 ])('a first line is looked at before a program is started: %j', (text, problem) => {

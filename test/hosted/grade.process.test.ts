@@ -47,7 +47,7 @@ test.concurrent('each is told what is wrong with it, in a table, in CSV and in J
   expect(stdout).toMatch(/^bytes +WRONG +WRONG +0 of 2$/m);
   expect(stdout).toMatch(/^ends +no start +- +0 of 2$/m);
   expect(stdout).toMatch(/^leaves +ok +WRONG +1 of 2$/m);
-  expect(stdout).toContain('as Python prints bytes: print value.decode() instead');
+  expect(stdout).toContain('which is a Python bytes object: print value.decode() instead');
   expect(stdout).toMatch(/a\d does not start: acceptor.sh ended with code 1 .*No module named 'paxos'/);
   expect(stdout).toMatch(/also: processes of \w\d .* keep running after a SIGTERM: sleep 600/);
   expect(stdout).toContain('package.json: expected a folder with acceptor.sh and the others, found a file');

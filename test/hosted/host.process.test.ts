@@ -58,7 +58,7 @@ describe.concurrent('wrong programs are told what they did', () => {
       'misfit.mjs',
       'echo',
       ['--', 'interlaces'],
-      /n\d: two messages in one line, as when threads print at the same time without a lock: \{"src"/,
+      /n\d: two messages in one line, perhaps from threads that print without a lock: \{"src"/,
     ],
   ])('%s', async (_name, program, workload, rest, sentence) => {
     const { code, stdout } = await host(program, workload, ...rest);
@@ -112,7 +112,7 @@ test.concurrent('a program that ends by itself has not done its work', async () 
 test.concurrent('a program that needs a while after a kill is waited for', async () => {
   const faults = ['--nemesis', 'kill', '--nemesis-interval', '0.6', '--node-count', '1'];
   const { code, stdout } = await host('misfit.mjs', 'echo', ...faults, '--', 'rests');
-  expect(stdout).toContain('no answer from n0: clients repeat their requests for up to 30 s');
+  expect(stdout).toContain('no answer from n0: the clients will retry for up to 30 s');
   expect(stdout).toContain('the expectation held');
   expect(code).toBe(0);
 });
@@ -144,9 +144,7 @@ test.runIf(hasPython)(
         runWith('--bin python3 --'),
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
-      expect(silent.text).toMatch(
-        /printed nothing: a program must flush .* \(your environment sets PYTHONUNBUFFERED; /,
-      );
+      expect(silent.text).toMatch(/printed nothing: a program must flush .* \(your PYTHONUNBUFFERED is not passed on /);
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
     } finally {
@@ -164,7 +162,7 @@ describe.concurrent('programs that do not take part', () => {
     ['is-silent', 3, /n0 did not answer init within 10 s; it printed nothing: a program must flush/],
     ['says-nobody', 3, /n\d sends to n99, but no node, client or service has that name/],
     ['escapes', 0, /\\x1b\[2J\\x1b\]0;mine\\x07 red/],
-    ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: is there a loop/],
+    ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: does the program send in a loop/],
     ['is-verbose', 0, /n\d printed a line of more than 8 MiB, which is dropped/],
     ['chatters', 0, /more lines left out/],
   ])('%s', async (how, code, sentence) => {
@@ -241,7 +239,7 @@ describe.concurrent('nothing is left of programs that start others', () => {
   test.each(['SIGINT', 'SIGKILL'] as const)('after %s', async (signal) => {
     const words = ['--log-level', 'info', '--bin', fixture('misfit.mjs'), '-w', 'echo', '--', 'forks'];
     const program = start(['host', '--headless', ...words]);
-    await program.waitFor(/clients begin/);
+    await program.waitFor(/starting the clients/);
     // Five programs, each with two others, and the guard.
     expect(program.left().length).toBeGreaterThanOrEqual(17);
     program.kill(signal);

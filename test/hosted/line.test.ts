@@ -18,7 +18,7 @@ test('a message keeps its body, as the program wrote it where that stands last',
 test.each([
   ['hello', 'not JSON'],
   ['[1]', 'not a JSON object'],
-  [message + message, 'two messages in one line, as when threads print at the same time without a lock'],
+  [message + message, 'two messages in one line, perhaps from threads that print without a lock'],
   [`{"a":"}{\\""}}{"b`, 'not JSON'],
   ['{"src":"n0","body":{}}', 'no "dest"'],
   ['{"src":"n0","dest":"c1","body":"x"}', '"body" is not an object'],

@@ -62,13 +62,21 @@ describe.concurrent('right programs hold, whatever happens to them', () => {
 
 describe.concurrent('wrong programs are caught, and told what they did', () => {
   const programs = [
-    ['unique-ids.py', '-w unique-ids --node-count 3 -- counter', /unique-ids: the id 1 was given by n\d and by n\d/],
-    ['gossip.mjs', '-w g-set --node-count 1 --nemesis kill -- forgetful', /nothing-lost: the final read of n0 lacks/],
-    ['ledger.py', '-w g-counter --node-count 3 -- shared', /right-sum: the final read of n\d returned \d+, but/],
+    [
+      'unique-ids.py',
+      '-w unique-ids --node-count 3 -- counter',
+      /unique-ids: the id 1 was handed out by n\d and by n\d/,
+    ],
+    [
+      'gossip.mjs',
+      '-w g-set --node-count 1 --nemesis kill -- forgetful',
+      /nothing-lost: the final read at n0 is missing/,
+    ],
+    ['ledger.py', '-w g-counter --node-count 3 -- shared', /right-sum: the final read at n\d returned \d+, but/],
     ['kv.mjs', '-w lin-kv -- cached', /linearizability: c\d read \d+ from key \d+ after c\d/],
-    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: offset \d+ of key \d was given twice/],
+    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: offset \d+ of key \d was assigned twice/],
     ['logs.mjs', '-w kafka --node-count 2 -- drops', /nothing-skipped: message \d+ at offset \d+ of key \d is lost/],
-    ['transactions.mjs', '-w txn-list-append --node-count 2 -- split', /read-uncommitted: T1 read \d+ at place \d+/],
+    ['transactions.mjs', '-w txn-list-append --node-count 2 -- split', /read-uncommitted: T1 read \d+ at position \d+/],
     [
       'transactions.mjs',
       '-w txn-rw-register --concurrency 4n --consistency-models read-committed -- halves',
@@ -81,18 +89,18 @@ describe.concurrent('wrong programs are caught, and told what they did', () => {
     [
       'unique-ids.py',
       '-w unique-ids --node-count 2 --nemesis kill -- forgetful',
-      /the id "n\d-\d+" was given by n\d twice/,
+      /the id "n\d-\d+" was handed out by n\d twice/,
     ],
-    ['gossip.mjs', '-w broadcast --loss 50% -- once', /nothing-lost: the final read of n\d lacks \d+ of/],
+    ['gossip.mjs', '-w broadcast --loss 50% -- once', /nothing-lost: the final read at n\d is missing \d+ of/],
     [
       'gossip.mjs',
       '-w g-counter --node-count 3 -- recounts sum',
-      /(?:right-sum: the final read of|nothing-invented:) n\d returned \d+/,
+      /(?:right-sum: the final read at|nothing-invented:) n\d returned \d+/,
     ],
     [
       'ledger.py',
       '-w g-counter --node-count 3 --nemesis kill -- late',
-      /right-sum: the final read of n\d returned \d+, but/,
+      /right-sum: the final read at n\d returned \d+, but/,
     ],
     ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .* after c\d/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],

@@ -21,7 +21,7 @@ test('a schedule is read as it was written, without its answers', () => {
 });
 
 test.each([
-  ['kill n1', 1, 'expected "cluster nodes=3 workload=consensus" as first command'],
+  ['kill n1', 1, 'expected "cluster nodes=3 workload=consensus" as the first command'],
   ['# nothing\n', 1, 'the file has no commands'],
   ['cluster nodes=3 workload=consensus\n\nkil n1', 3, /expected ask, deliver, .* found kil n1/],
   ['cluster nodes=3 workload=consensus\nask c1->n0 {"type":', 2, /expected ask/],

@@ -85,7 +85,7 @@ test('an error says whether the command may have been carried out', async () => 
   for (const error of await Promise.all(surelyNot.map(errorOf)))
     expect(error).toMatchObject({ mayHaveHappened: false });
   const late = await errorOf(client.submit('put a 1', { timeoutMs: 20 }));
-  expect(late.message).toBe('put a 1: no answer within 0.02 s; it may have been executed, or may still be');
+  expect(late.message).toBe('put a 1: no answer within 0.02 s; it may have been executed, or may be executed later');
   const cancelling = new AbortController();
   const cancelled = errorOf(client.submit('put a 2', { signal: cancelling.signal }));
   cancelling.abort('enough');
@@ -114,7 +114,7 @@ test('a proposed value is decided, or the program learns which one was', async (
   );
   await cluster.close();
   expect(await undecided).toMatchObject({ mayHaveHappened: true });
-  expect((await errorOf(connect())).message).toBe('you have no running cluster: paxos-tui run2 starts one');
+  expect((await errorOf(connect())).message).toBe('you have no running cluster: start one with paxos-tui run2');
 });
 
 test('a submitted value is learned by all learners of a broadcast', async () => {
@@ -131,7 +131,7 @@ test('a submitted value is learned by all learners of a broadcast', async () => 
 });
 
 test.each([
-  [{ config: 'run3' }, 'run3: no such cluster runs; paxos-tui run3 starts it'],
+  [{ config: 'run3' }, 'run3: this cluster is not running; start it with paxos-tui run3'],
   [{ config: 'none.txt' }, 'none.txt: there is no such preset or file'],
 ])('%o is refused', async (options, sentence) => {
   expect((await errorOf(connect(options))).message).toContain(sentence);

@@ -302,7 +302,7 @@ export class LogBlockedReason {
       });
       const slot = Math.max(next, from);
       return (
-        `slot ${slot}: because of ${barrierText(faultSettings)}, no member reaches a quorum (${needed} of ` +
+        `slot ${slot}: because of ${barrierText(faultSettings)}, no member can reach a quorum (${needed} of ` +
         `${members.length}): ${each.join(', ')}`
       );
     }
@@ -359,7 +359,7 @@ export class LogBlockedReason {
       ({ proposer, labels }) => `${proposer.label} reaches ${labels.length === 0 ? 'no acceptor' : formatList(labels)}`,
     );
     const cause = barrierText(faultSettings);
-    return `because of ${cause}, no proposer reaches a quorum of ${quorum} acceptors: ${each.join(', ')}`;
+    return `because of ${cause}, no proposer can reach a quorum of ${quorum} acceptors: ${each.join(', ')}`;
   }
 
   #duelSentence(view: ClusterView): string | null {

@@ -72,15 +72,16 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
   if (capable.length === 0) {
     const each = proposers.map((proposer) => `${proposer.label} reaches ${labelsText(answering(proposer))}`);
     const needs = `${quorum} of ${formatQuantity(acceptorCount, 'acceptor')}`;
-    return `because of ${cause}, no proposer reaches a quorum (${needs}): ${each.join(', ')}`;
+    return `because of ${cause}, no proposer can reach a quorum (${needs}): ${each.join(', ')}`;
   }
   const learns = (learner: LabelledNode): boolean =>
     acceptors.filter((acceptor) => hears(acceptor, learner)).length >= quorum ||
     capable.some((proposer) => hears(proposer, learner));
-  if (!learners.some(learns)) return `because of ${cause}, no learner gets the votes: ${labelsText(learners)}`;
+  if (!learners.some(learns))
+    return `because of ${cause}, the votes do not reach any learner (${labelsText(learners)})`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  return `because of ${cause}, no client reaches the proposers that can reach a quorum: ${labelsText(capable)}`;
+  return `because of ${cause}, no client can reach any proposer that can reach a quorum (${labelsText(capable)})`;
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

@@ -81,7 +81,7 @@ export class ConfigurationChecker {
       (isInForce && configuration.number === before.configuration.number);
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
-    const why = left.length === 0 ? 'which is not later' : `which lacks ${this.#names(left)}`;
+    const why = left.length === 0 ? 'which is not newer' : `which lacks ${this.#names(left)}`;
     const text =
       `${label} replaces configuration ${before.configuration.number} with configuration ` +
       `${configuration.number}, ${why}`;
@@ -106,7 +106,7 @@ export class ConfigurationChecker {
   ): void {
     const told = evidence(origin, `${this.violations.label(node)} uses it as the active configuration`);
     const charge = (flaw: string): void => {
-      const what = `configuration ${configuration.number} of this run: ${flaw}`;
+      const what = `configuration ${configuration.number} is invalid: ${flaw}`;
       this.violations.addViolation('membership', what, evidence(origin, configurationText(configuration)), told);
     };
     if (!this.#inForce.has(configuration.number)) {
@@ -130,22 +130,24 @@ export class ConfigurationChecker {
     this.#activatedByQuorum.set(text, configuration);
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
-    charge(`it differs from configuration ${other.number} in ${this.#names(left)}`);
+    charge(`it disagrees with configuration ${other.number} about ${this.#names(left)}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
     const { from, members, quorums } = configuration;
     const strangers = members.filter(({ node }) => groupOf(node) !== 'acceptors');
-    if (strangers.length > 0) return `${this.#names(strangers)} ${strangers.length === 1 ? 'is' : 'are'} no acceptor`;
-    if (new Set(members.map(({ node }) => node)).size < members.length) return 'it contains two disks of one acceptor';
+    if (strangers.length > 0)
+      return `${this.#names(strangers)} ${strangers.length === 1 ? 'is not an acceptor' : 'are not acceptors'}`;
+    if (new Set(members.map(({ node }) => node)).size < members.length)
+      return 'it lists the same acceptor with two disks';
     if (members.length > this.#acceptorsMax)
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
       const sizes = `${quorums.phase1} and ${quorums.phase2}`;
-      return `with ${this.#acceptorsMax} acceptors, quorums of ${sizes} may have no member in common`;
+      return `with ${this.#acceptorsMax} acceptors, quorums of size ${sizes} may not overlap`;
     }
-    if (from !== 0) return `it begins at slot ${from}, so no configuration covers the slots below`;
+    if (from !== 0) return `it begins at slot ${from}, so the earlier slots have no configuration`;
     return null;
   }
 

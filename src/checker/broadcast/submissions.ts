@@ -91,10 +91,10 @@ export class SubmittedValues {
     const told = evidence(origin, `${quoteBytes(value)} is decided in slot ${slot}`);
     if (submission === undefined) {
       if (this.isSubmitterUnknown(value, `in slot ${slot}`)) return;
-      const text = `slot ${slot} has ${quoteBytes(value)}, which no client submitted`;
+      const text = `slot ${slot} contains ${quoteBytes(value)}, which no client submitted`;
       const first = evidence(
         origin,
-        `no client had submitted a value with sequence number ${sequence} of session ${session}`,
+        `no client had submitted a value with sequence number ${sequence} in session ${session}`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;
@@ -102,7 +102,7 @@ export class SubmittedValues {
     if (submission.value !== value) {
       const label = this.violations.label(submission.client);
       const theirs = quoteBytes(submission.value);
-      const text = `slot ${slot} has ${quoteBytes(value)}, but the client submitted ${theirs}`;
+      const text = `slot ${slot} contains ${quoteBytes(value)}, but the client submitted ${theirs}`;
       const first = evidence(submission.origin, `${label} submitted ${theirs} with sequence number ${sequence}`);
       this.violations.addViolation('validity', text, first, told);
     }

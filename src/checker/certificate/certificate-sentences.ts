@@ -68,11 +68,11 @@ export function certificateLines(certificate: Certificate, configuration: Cluste
 
 /** Describes how far an undecided decree has got. */
 export function progressSentence(progress: DecreeProgress | null, configuration: ClusterLayout): string {
-  if (progress === null) return 'no proposer began a ballot';
+  if (progress === null) return 'no proposer has started a ballot';
   const { ballot, promises, proposal, votes, acceptors, quorum } = progress;
   const highest = `the highest ballot is ${ballotFormatterOf(configuration)(ballot)}`;
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
-  if (proposal === null) return `${highest}: the promises of ${promises} ${of} have reached its proposer`;
+  if (proposal === null) return `${highest}: its proposer has received promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? ', so it is chosen, but nobody knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
@@ -87,7 +87,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const last = votes[quorum.phase2 - 1];
   if (last === undefined) {
     const some = `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted it`;
-    const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum is ${quorum.phase2}`;
+    const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum needs ${quorum.phase2}`;
     return `${value} was reported as decided in ${place}, but ${some} ${where}.`;
   }
   // If the acceptor that completed the quorum was killed before it reported its vote, we know only an upper bound for
@@ -104,7 +104,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   const chosen =
     `${certificateNames.ballotText(proposal.ballot)} = ` + `${certificateNames.value(certificate.proposal.value)}`;
   const sentences = votes.map((vote, index) => {
-    const late = index >= quorum.phase2 ? ', after it was chosen' : '';
+    const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const found = `before ${secondsText(vote.atMs)}, when the vote was found on its disk`;
       return `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} ${found}.`;
@@ -122,13 +122,14 @@ function earlierPromiseText(
   ballot: Ballot,
   certificateNames: CertificateNames,
 ): string {
-  if (heardBy !== null) return `its own report is lost, but ${certificateNames.nodeLabel(heardBy)} received its vote`;
+  if (heardBy !== null)
+    return `its record of this is lost, but ${certificateNames.nodeLabel(heardBy)} received the vote`;
   if (promised === null) return 'it had made no promise before, so it was free to accept';
   const order = compareBallots(promised, ballot);
   if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
   if (order > 0 && isPromiseForgotten === true)
-    return `it had promised ${certificateNames.ballotText(promised)}, but FORGOT it in the restart`;
-  if (order > 0) return `it had promised ${certificateNames.ballotText(promised)}, which FORBADE this`;
+    return `it had promised ${certificateNames.ballotText(promised)}, but FORGOT that when it restarted`;
+  if (order > 0) return `it had promised ${certificateNames.ballotText(promised)}, so it BROKE its promise`;
   return `its highest promise was ${certificateNames.ballotText(promised)}, so it was free to accept`;
 }
 
@@ -199,7 +200,7 @@ function proposalSentence(
   { quorum, commands }: Certificate,
   certificateNames: CertificateNames,
 ): string {
-  const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' before it' : ''}:`;
+  const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' (earlier)' : ''}:`;
   if (atMs === null) return `${opening} the record of its proposal is lost.`;
   const who = `${certificateNames.nodeLabel(ballot.node)} proposed ${value} at ${secondsText(atMs)}`;
   const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
@@ -212,15 +213,15 @@ function proposalSentence(
         ? `${opening} ${who} without a promise.`
         : `${opening} ${who}; no record shows which promises the leader had received.`;
     }
-    const freedom = isShort ? `but a quorum is ${quorum.phase1}` : 'so it was free to choose';
+    const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it was free to choose';
     const free = silent ? `which reported no value, ${freedom}` : `although ${reports(promises)}`;
-    return `${opening} ${who} with the promises of ${heard}, ${free}.`;
+    return `${opening} ${who} with promises from ${heard}, ${free}.`;
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `, while ${reports(lower)}, from a lower ballot`;
-  return `${opening} ${who} ${because}${over} (promises of ${heard}).`;
+  const over = lower.length === 0 ? '' : `, while ${reports(lower)}, which has a lower ballot`;
+  return `${opening} ${who} ${because}${over} (promises from ${heard}).`;
 }
 
 /** Example: "a2 reported 1.p0 = x". */
@@ -242,7 +243,7 @@ function learnedDecisionSentences(
 ): readonly string[] {
   if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
   const how = {
-    counted: votes.length < quorum.phase2 ? 'counted too few votes as a quorum' : 'counted a quorum',
+    counted: votes.length < quorum.phase2 ? 'mistook too few votes for a quorum' : 'counted a quorum',
     told: 'told',
     recovered: 'found it on disk',
   } as const;

@@ -183,7 +183,7 @@ export class DecisionCertifier {
   #votersOf(decree: Decree): VoterSet {
     if (this.#events instanceof SlotEventsFold) return this.#events.votersOf(decree);
     const configuration = this.#configuration;
-    if (configuration === null) throw new Error('a decree comes before the record that describes the run');
+    if (configuration === null) throw new Error('a decree appears in the recording before the description of the run');
     return { acceptors: configuration.acceptors, quorum: singleDecreeQuorums(configuration) };
   }
 

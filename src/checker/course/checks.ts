@@ -93,7 +93,7 @@ function findMissingValues(
 ): void {
   for (const [value, { count, file, line }] of proposed) {
     if (learned.has(value)) continue;
-    const where = `${file.name}, line ${line}${count === 1 ? '' : `, ${count} times in all`}`;
+    const where = `${file.name}, line ${line}${count === 1 ? '' : `, proposed ${count} times`}`;
     findings.add(() => ({ file: name, line: null, value, text: `${name} lacks ${quoteBytes(value)} (${where})` }));
   }
 }
@@ -192,8 +192,8 @@ function describeOrderDifference(one: ValueFile, other: ValueFile, first: number
     count++;
     last = index;
   }
-  if (count === 2) return `lines ${first + 1} and ${last + 1} have changed places`;
-  return `both have the same values, but ${count} lines differ, the last one being line ${last + 1}`;
+  if (count === 2) return `lines ${first + 1} and ${last + 1} are swapped`;
+  return `same values in a different order: ${count} lines differ, up to line ${last + 1}`;
 }
 
 type MissingLines = {
@@ -287,7 +287,7 @@ function checkSameOrder({ learned, fileNames }: CheckedFiles): CourseCheck {
     return createSkippedCheck(
       'same-order',
       1,
-      `${fileNames} is the file of the only learner, so there is nothing to compare`,
+      `there is only one learner (${fileNames}), so there is nothing to compare`,
     );
   }
   for (const other of others) {
@@ -338,7 +338,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
   const isNothing = learned.every(({ file }) => file.values.length === 0);
   const bad =
     tooFewAcceptorsText !== null && isNothing
-      ? `nothing was learned, which is correct with ${tooFewAcceptorsText}`
+      ? `nothing was learned, which is correct with only ${tooFewAcceptorsText}`
       : `${formatList(each)} ${of}`;
   // If nothing was learned, a list of all missing values would not help.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
@@ -351,7 +351,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
 
 function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAcceptorsText }: CheckedFiles): CourseCheck {
   if (tooFewAcceptorsText !== null)
-    return createSkippedCheck('as-often', null, `nothing can be learned with ${tooFewAcceptorsText}`);
+    return createSkippedCheck('as-often', null, `nothing can be learned with only ${tooFewAcceptorsText}`);
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
@@ -361,8 +361,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'values are missing or were never proposed, see above';
   const bad =
-    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned as often as ` +
-    `proposed${hasOthers ? `; other ${others}` : ''}`;
+    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
+    `more or less often than proposed${hasOthers ? `; other ${others}` : ''}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }
@@ -394,17 +394,18 @@ function checkNothingLearned({ learned, fileNames, tooFewAcceptorsText }: Checke
     const { name, values } = file;
     const [value] = values;
     if (value === undefined) continue;
-    const rest = values.length === 1 ? '' : `, and ${formatQuantity(values.length - 1, 'line')} more`;
-    const text = `${name}, line 1: ${quoteBytes(value)} was learned with ${tooFewAcceptorsText}${rest}`;
+    const rest = values.length === 1 ? '' : ` (and ${formatQuantity(values.length - 1, 'more line')})`;
+    const text = `${name}, line 1: ${quoteBytes(value)} was learned with only ${tooFewAcceptorsText}${rest}`;
     findings.add(() => ({ file: name, line: 1, value, text }));
   }
-  const good = `${fileNames} ${learned.length === 1 ? 'is' : 'are'} empty, as ${tooFewAcceptorsText} decide nothing`;
+  const verb = learned.length === 1 ? 'is' : 'are';
+  const good = `${fileNames} ${verb} empty, as expected with only ${tooFewAcceptorsText}`;
   return createCheck(
     'nothing-learned',
     null,
     findings,
     good,
-    `values were learned with ${tooFewAcceptorsText}, fewer than a quorum`,
+    `values were learned with only ${tooFewAcceptorsText}, which is not a quorum`,
   );
 }
 

@@ -135,7 +135,7 @@ export class CourseRunChecker {
       const why = way === null ? 'which no client had submitted' : way;
       const first = evidence(
         this.#values.values().next().value?.lastSubmission ?? origin,
-        'the clients submitted other values',
+        'no client submitted the printed value',
       );
       this.violations.addViolation('only-submitted', `${label} printed ${quoteBytes(text)}, ${why}`, first, printed);
       return;
@@ -151,7 +151,7 @@ export class CourseRunChecker {
       this.#noQuorumSince !== null &&
       this.#isFirstReport('quorum', learner)
     ) {
-      const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran, and a quorum is ${this.#quorum}`;
+      const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran, and a quorum needs ${this.#quorum}`;
       const sentence = `${label} learned ${quoteBytes(text)}, which was submitted while ${few}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

@@ -4,13 +4,13 @@ import type { ValueFile } from './checks.js';
 
 /** Frequent mistakes in printed lines, each with advice. The first pattern that matches is used. */
 const outputMistakePatterns: readonly (readonly [RegExp, string])[] = [
-  [/^b(?:'(.*)'|"(.*)")\r?$/, 'as Python prints bytes: print value.decode() instead'],
+  [/^b(?:'(.*)'|"(.*)")\r?$/, 'which is a Python bytes object: print value.decode() instead'],
   [/^(?:'(.*)'|"(.*)")\r?$/, 'with quotes around the value: print the value without quotes'],
   [/^([^\r]*)\r$/, 'with a Windows line ending: end lines with \\n alone'],
   [/^\s*(\S+)\s*$/, 'with spaces around the value: print the value without spaces'],
   [
     /(\S+)\s*$/,
-    'with other words beside the value: print only values on standard output, and everything else on standard error',
+    'with extra text next to the value: print only values on standard output, and everything else on standard error',
   ],
 ];
 
@@ -43,7 +43,7 @@ const formatProblems: readonly FormatProblem[] = [
     appliesTo: ([first = '']) => first.startsWith('\u00ef\u00bb\u00bf'),
     describe: (names, isOne) =>
       `${names} ${isOne ? 'begins' : 'begin'} with a byte-order mark, which ` +
-      'becomes a part of the first value: save the file without this mark',
+      'becomes part of the first value: save the file without this mark',
   },
   {
     appliesTo: ([first = '']) => /^(?:\u00ff\u00fe|\u00fe\u00ff)/.test(first),
@@ -52,7 +52,7 @@ const formatProblems: readonly FormatProblem[] = [
   {
     appliesTo: (values) => mostValuesMatch(values, /^b(?:'.*'|".*")\r?$/),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} values as Python prints bytes, b'1' for 1: print value.decode() instead`,
+      `${names} ${isOne ? 'has' : 'have'} Python bytes objects, such as b'1' for 1: print value.decode() instead`,
   },
   {
     appliesTo: (values) => mostValuesMatch(values, /^(?:'.*'|".*")\r?$/),

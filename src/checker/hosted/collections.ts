@@ -46,7 +46,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
 
   finish(): void {
     if (!this.#hasFinalRead) {
-      if (this.#hasAcknowledged) this.violations.addUnknownReason('the run was ended before its final reads');
+      if (this.#hasAcknowledged) this.violations.addUnknownReason('the run was stopped before the final reads');
       return;
     }
     const label = (node: NodeId): string => this.violations.label(node);
@@ -135,7 +135,7 @@ export class ElementSetChecker extends FinalReadChecker {
     if (request.type !== 'read') return;
     const stranger = this.#elementsOf(operation).find((element) => !this.#asked.has(element));
     if (stranger === undefined) this.recordFinalRead(operation);
-    else this.reportInventedValue(operation, `holds ${shortenedText(stranger)}, which nobody had added in this run`);
+    else this.reportInventedValue(operation, `returned ${shortenedText(stranger)}, which nobody had added in this run`);
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
@@ -152,7 +152,9 @@ export class ElementSetChecker extends FinalReadChecker {
       const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'acknowledged element')}`;
       const reader = this.violations.label(read.node);
       const example = `${lost.length === 1 ? '' : 'such as '}${shortenedText(element)}, which ${whose}`;
-      return [{ read, acknowledgedOperation: other, text: `the final read of ${reader} lacks ${share}: ${example}` }];
+      return [
+        { read, acknowledgedOperation: other, text: `the final read at ${reader} is missing ${share}: ${example}` },
+      ];
     });
     return [...lacking, ...this.missingFinalReads()];
   }
@@ -206,7 +208,7 @@ export class CounterChecker extends FinalReadChecker {
     const value = counterValueOf(operation);
     if (outcome !== 'done' || value === null) return;
     if (value >= this.#lowest && value <= this.#highest) this.recordFinalRead(operation);
-    else this.reportInventedValue(operation, `returned ${value}, but no additions give this sum`);
+    else this.reportInventedValue(operation, `returned ${value}, but the additions so far cannot add up to that`);
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
@@ -217,8 +219,8 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0 ? '' : `; the outcome of ${formatQuantity(this.#open.size, 'addition')} is unknown`;
       const who = this.violations.label(read.node);
-      const sum = `${this.#acknowledged} ${Math.abs(this.#acknowledged) === 1 ? 'was' : 'were'} acknowledged`;
-      const text = `the final read of ${who} returned ${value}, but ${sum}${open}`;
+      const sum = `the acknowledged additions sum to ${this.#acknowledged}`;
+      const text = `the final read at ${who} returned ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });
     return [...wrong, ...this.missingFinalReads()];

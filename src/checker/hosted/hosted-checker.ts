@@ -145,7 +145,7 @@ export class HostedRunChecker {
     const who = this.violations.label(node);
     this.violations.addViolation(
       'well-formed',
-      `${who} answered ${request.type} of ${this.violations.label(client)} in a wrong form: ${problem}`,
+      `${who} sent a malformed answer to ${this.violations.label(client)}'s ${request.type} request: ${problem}`,
       evidence(callOrigin, `${this.violations.label(client)} asked ${who}: ${shortenedText(canonicalJson(request))}`),
       evidence(completion.origin, `${who} answered ${shortenedText(result)}`),
     );

@@ -72,7 +72,7 @@ export class KafkaChecker implements WorkloadChecker {
     const times = formatQuantity(this.#rewindCount, 'time');
     this.violations.limits = [
       ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
-      ...(this.#rewindCount === 0 ? [] : [`committed offsets went back ${times}, so clients read messages again`]),
+      ...(this.#rewindCount === 0 ? [] : [`committed offsets moved backwards ${times}, so clients reread messages`]),
     ];
   }
 
@@ -99,9 +99,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} had ${before} there, and later ${now}`
-        : `${one} has ${before} there, and ${other} has ${now}`;
-    const text = `offset ${seen.offset} of key ${key} was given twice: ${who}`;
+        ? `${one} first had ${before} at this offset, and later ${now}`
+        : `${one} has ${before} at this offset, but ${other} has ${now}`;
+    const text = `offset ${seen.offset} of key ${key} was assigned twice: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -155,8 +155,9 @@ export class KafkaChecker implements WorkloadChecker {
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
-        const what = `the committed offset of key ${key} is ${offset} at ${this.#label(operation.node)}`;
-        const known = highestCommit < 0 ? 'nobody had committed one' : `clients had committed ${highestCommit} at most`;
+        const what = `${this.#label(operation.node)} says that the committed offset of key ${key} is ${offset}`;
+        const known =
+          highestCommit < 0 ? 'no client had committed an offset' : `clients had only committed up to ${highestCommit}`;
         this.#report('committed-offsets', `${what}, but ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -173,7 +174,7 @@ export class KafkaChecker implements WorkloadChecker {
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
     const what = `${shortenedText(message)} at offset ${offset} of key ${key}`;
-    const text = `${this.#label(operation.node)} holds ${what}, which nobody had sent in this run`;
+    const text = `${this.#label(operation.node)} returned ${what}, which nobody had sent in this run`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
 
@@ -201,9 +202,9 @@ export class KafkaChecker implements WorkloadChecker {
       case 'send':
         return `${where} acknowledges ${who}'s message ${message} at offset ${answer.offset}`;
       case 'poll':
-        return `${where} answers ${who}'s poll from offset ${part(request.offsets)} on with ${part(answer.msgs)}`;
+        return `${where} answers ${who}'s poll (from offset ${part(request.offsets)}) with ${part(answer.msgs)}`;
       case 'commit_offsets':
-        return `${where} acknowledges that ${who} commits offset ${part(request.offsets)}`;
+        return `${where} acknowledges ${who}'s commit of offset ${part(request.offsets)}`;
       default:
         return `${where} tells ${who} that the committed offset is ${part(answer.offsets)}`;
     }

@@ -103,8 +103,8 @@ const expectedAnswerFields: {
     poll: ['msgs', 'a list of [offset, message] for each key'],
     list_committed_offsets: ['offsets', 'an offset for each key'],
   },
-  'txn-list-append': { txn: ['txn', 'the same operations, and a list for each read'] },
-  'txn-rw-register': { txn: ['txn', 'the same operations, and a value for each read'] },
+  'txn-list-append': { txn: ['txn', 'the operations of the request, and a list as the result of each read'] },
+  'txn-rw-register': { txn: ['txn', 'the operations of the request, and a value as the result of each read'] },
   consensus: { propose: ['value', 'anything'] },
 };
 
@@ -126,8 +126,9 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the same operations, and a value for each read': (value, { txn }) => matchesTransaction(value, txn, () => true),
-  'the same operations, and a list for each read': (value, { txn }) =>
+  'the operations of the request, and a value as the result of each read': (value, { txn }) =>
+    matchesTransaction(value, txn, () => true),
+  'the operations of the request, and a list as the result of each read': (value, { txn }) =>
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 

@@ -79,7 +79,7 @@ export class RegisterChecker implements WorkloadChecker {
     const finding = withOlder === 'fits' ? first : withOlder;
     if (finding === 'unknown') {
       this.violations.addUnknownReason(
-        `key ${shortenedText(name)} had so many operations at the same time that their order cannot be checked`,
+        `key ${shortenedText(name)} had too many concurrent operations to check their order`,
       );
       return;
     }
@@ -129,7 +129,7 @@ type NodeLabel = (node: NodeId) => string;
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
-  if (culprit === undefined) return `no order explains the operations on key ${key}`;
+  if (culprit === undefined) return `no order of the operations on key ${key} explains their results`;
   const { client, callIndex } = culprit.operation;
   const what = `${label(client)} ${describeResult(culprit)} key ${key}`;
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));

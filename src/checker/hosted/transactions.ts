@@ -180,7 +180,7 @@ export class TransactionChecker implements WorkloadChecker {
       }
     }
     const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is unknown`;
-    return unordered === 0 ? [] : [`${what}: their transactions did not read the register before they wrote it`];
+    return unordered === 0 ? [] : [`${what}: their transactions wrote the register without reading it first`];
   }
 
   #key(name: unknown): KeyHistory {
@@ -211,7 +211,7 @@ export class TransactionChecker implements WorkloadChecker {
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each)))
         return { ...step, contradiction: 'before T1 itself wrote this value' };
       const known = this.hasLists ? listText(expected) : (expected[0] ?? 'nothing');
-      return isExpected ? step : { ...step, contradiction: `although T1 had read or written ${known} there before` };
+      return isExpected ? step : { ...step, contradiction: `although its own earlier reads and writes imply ${known}` };
     });
   }
 
@@ -226,13 +226,13 @@ export class TransactionChecker implements WorkloadChecker {
     if (invented !== undefined) {
       const what = `read ${shortenedText(invented)} from key ${key.name}, which nobody had written by then`;
       // Many languages have 0 as the value of a missing key, so programs return it by mistake.
-      const hint = invented === '0' ? ': a key without a value must read null' : '';
+      const hint = invented === '0' ? ': reading a key that has no value must return null' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);
       return;
     }
     if (!this.hasLists) return;
     if (new Set(values).size < values.length) {
-      this.#reportWrongRead(reader, `read an element twice in key ${key.name}: ${listText(values)}`);
+      this.#reportWrongRead(reader, `read a list with a duplicate element from key ${key.name}: ${listText(values)}`);
       key.isAmbiguous = true;
       return;
     }
@@ -291,7 +291,7 @@ export class TransactionChecker implements WorkloadChecker {
       if (!keys.has(key)) return [];
       if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to key ${key.name}`;
       return this.hasLists && value !== null
-        ? `reads key ${key.name} up to ${shown}`
+        ? `reads a list ending in ${shown} from key ${key.name}`
         : `reads ${shown} from key ${key.name}`;
     });
     const result = { done: 'acknowledged', failed: 'aborted', open: 'never answered' }[outcome];
@@ -454,7 +454,7 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer === undefined || writer === reader) continue;
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
-        const what = `T2 read ${shown} from key ${key.name} before T1 wrote ${last?.value} there (G1b: dirty read)`;
+        const what = `T2 read ${shown} from key ${key.name}, but T1's final write was ${last?.value} (G1b: dirty read)`;
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
@@ -477,7 +477,7 @@ export class TransactionChecker implements WorkloadChecker {
       last.set(key, value);
       if (before === undefined || (key.places.get(before) ?? 0) < place) continue;
       const reader = key.order[place]?.reader ?? transaction;
-      const what = `T1 appended ${before} and then ${value} to key ${key.name}, but T2 read them in the other order`;
+      const what = `T1 appended ${before} and then ${value} to key ${key.name}, but T2 read them in the opposite order`;
       const model = transaction.outcome === 'done' ? 'read-uncommitted' : 'read-committed';
       report(model, key, what, transaction, reader);
     }
@@ -494,8 +494,8 @@ export class TransactionChecker implements WorkloadChecker {
     const isCommitted = one.slice(0, other.length).some((element, place) => element !== other[place]);
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
-    const where = `at place ${place + 1} of key ${key.name}`;
-    const what = `T1 read ${first?.element} ${where}, but T2 read ${elements[place]} there`;
+    const where = `at position ${place + 1} of key ${key.name}`;
+    const what = `T1 read ${first?.element} ${where}, but T2 read ${elements[place]}`;
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 

@@ -93,7 +93,7 @@ export class AppliedSlots {
     const verb = installed ? 'installs' : 'takes';
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
-      const text = `${label} ${verb} a snapshot up to slot ${slot}, but had applied the slots below ${next}`;
+      const text = `${label} ${verb} a snapshot of the slots below ${slot}, but its next slot to apply is ${next}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `its snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
@@ -102,7 +102,8 @@ export class AppliedSlots {
     this.#judgeState(slot, { value: snapshot, origin });
     const known = this.slots.historyHashBelow(slot);
     if (known !== null && known !== history) {
-      const text = `the snapshot of ${this.violations.label(node)} up to slot ${slot} differs from the decided log`;
+      const who = this.violations.label(node);
+      const text = `the snapshot that ${who} has of the slots below ${slot} differs from the decided log`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -141,9 +142,9 @@ export class AppliedSlots {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
-      const text = `the snapshot of ${who} up to slot ${slot} does not match its digest`;
-      const first = evidence(told.origin, `its text has the digest ${hexDigest(digestOfText(own))}`);
-      const second = evidence(told.origin, `it was reported with the digest ${hexDigest(digest)}`);
+      const text = `the snapshot that ${who} has of the slots below ${slot} does not match its digest`;
+      const first = evidence(told.origin, `the snapshot's content has the digest ${hexDigest(digestOfText(own))}`);
+      const second = evidence(told.origin, `${who} reported the digest ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
       return;
     }
@@ -162,10 +163,10 @@ export class AppliedSlots {
     if (today !== null && today === digestInThisVersion(this.app, told)) return;
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
       const whose = origin.node === null ? 'computed from the log' : `of ${this.violations.label(origin.node)}`;
-      return `that ${whose} has the digest ${hexDigest(value.digest)}`;
+      return `the snapshot ${whose} has the digest ${hexDigest(value.digest)}`;
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
-    const text = `two snapshots up to slot ${slot} differ${determinismHint(this.app)}`;
+    const text = `two snapshots of the slots below ${slot} differ${determinismHint(this.app)}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -174,7 +175,7 @@ export class AppliedSlots {
     const next = replica?.nextSlot ?? slot;
     if (replica !== undefined && next !== slot) {
       const label = this.violations.label(node);
-      const text = `${label} applies slot ${slot}, but its next slot is ${next}`;
+      const text = `${label} applies slot ${slot}, but should apply slot ${next} next`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       this.violations.addMissingEvent('total-order', text, first, evidence(origin, `${label} applied slot ${slot}`));
     }
@@ -210,7 +211,7 @@ export class AppliedSlots {
       const below = this.slots.historyHashBelow(slot);
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
-      const text = `the history hash of ${who} up to slot ${slot} does not follow from the slots below`;
+      const text = `the history hash of ${who} up to slot ${slot} does not match the values in those slots`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -232,7 +233,7 @@ export class AppliedSlots {
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
       const text = `two values are applied in slot ${slot}: ${known} and ${other}`;
-      const first = evidence(origin, `others had applied ${known} long before`);
+      const first = evidence(origin, `other nodes had applied ${known} much earlier`);
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`);
       this.violations.addViolation('agreement', text, first, second);
     } else if (remains.historyHash !== history)
@@ -247,9 +248,12 @@ export class AppliedSlots {
     history: number,
     origin: EvidenceRecord,
   ): void {
-    const text = `up to slot ${slot}, ${this.violations.label(node)} applied other values than earlier reports show`;
+    const label = this.violations.label(node);
+    const text = `the log of ${label} up to slot ${slot} differs from what a node applied earlier`;
     const who =
-      expectedOrigin === null || expectedOrigin.node === null ? 'others' : this.violations.label(expectedOrigin.node);
+      expectedOrigin === null || expectedOrigin.node === null
+        ? 'other nodes'
+        : this.violations.label(expectedOrigin.node);
     const first = evidence(
       expectedOrigin ?? origin,
       `the history hash of ${who} up to slot ${slot} is ${hexDigest(expected)}`,

@@ -157,9 +157,14 @@ export class ClientChecker {
 
   /** Reports a slot whose text is not a batch of commands, so that no client can have sent it. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
-    const text = `slot ${slot} contains no valid batch of commands`;
+    const text = `slot ${slot} does not contain a valid batch of commands`;
     const first = evidence(origin, 'clients send only batches of commands');
-    this.violations.addViolation('validity', text, first, evidence(origin, `it was decided in slot ${slot}`));
+    this.violations.addViolation(
+      'validity',
+      text,
+      first,
+      evidence(origin, `the invalid value was decided in slot ${slot}`),
+    );
   }
 
   /** Reports a client that used one sequence number for two operations. */
@@ -173,9 +178,14 @@ export class ClientChecker {
     // different disk on a joining node. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains ${now}, but its client used that sequence number for ${then}`;
-    const first = evidence(origin, `${session}.${sequence} was ${then}`);
-    this.violations.addViolation('validity', text, first, evidence(origin, `it is ${now} in slot ${slot}`));
+    const text = `slot ${slot} contains ${now}, but its client had used the same sequence number for ${then}`;
+    const first = evidence(origin, `request ${session}.${sequence} was ${then}`);
+    this.violations.addViolation(
+      'validity',
+      text,
+      first,
+      evidence(origin, `in slot ${slot}, the same request is ${now}`),
+    );
   }
 
   #matchWithCall(executed: ReplayedCommand): void {
@@ -257,14 +267,14 @@ export class ClientChecker {
     const [first] = served;
     if (results.includes(null) || first === undefined) {
       this.#addUnknownReason(
-        `a read of ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
+        `a read by ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
       );
       return;
     }
-    const what = `${asked.operation} as "${answer.result}"`;
+    const what = `"${answer.result}" for ${asked.operation}`;
     const label = this.violations.label(asked.client);
-    const text = `${label} read ${what}, but below slot ${first.slot} the result was "${results[0]}"`;
-    const before = evidence(first.origin, `the read was served from the state below slot ${first.slot}`);
+    const text = `${label} got ${what}, but the state before slot ${first.slot} gives "${results[0]}"`;
+    const before = evidence(first.origin, `the read was served from the state before slot ${first.slot}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
@@ -275,7 +285,7 @@ export class ClientChecker {
     this.#forget(asked);
     if (finding === 'unknown') {
       this.#addUnknownReason(
-        `a read of ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
+        `a read by ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
       );
     }
   }
@@ -326,11 +336,11 @@ export class ClientChecker {
     this.onUnreportedCall(command.operation);
     const isLost = this.#lossySessions.has(command.session) || !this.#isKnown(command.session);
     if (isLost && this.#lossySessions.size > 0) {
-      this.#addUnknownReason(`no record shows who invoked ${command.operation} of slot ${slot}`);
+      this.#addUnknownReason(`no record shows who invoked ${command.operation} in slot ${slot}`);
       return;
     }
     const text = `slot ${slot} contains ${command.operation}, which no client invoked`;
-    const first = evidence(executed.origin, `no client had invoked ${command.session}.${command.sequence}`);
+    const first = evidence(executed.origin, `no client had sent request ${command.session}.${command.sequence}`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -344,8 +354,8 @@ export class ClientChecker {
     const before = this.#total ?? this.replay.initialBankTotal;
     this.#total = total;
     if (before === total) return;
-    const text = `all balances add up to ${total} after slot ${executed.slot}, and to ${before} before it`;
-    const first = evidence(executed.origin, `they added up to ${before}`);
+    const text = `slot ${executed.slot} changes the sum of all balances from ${before} to ${total}`;
+    const first = evidence(executed.origin, `the balances added up to ${before}`);
     this.violations.addViolation('bank-total', text, first, this.#appliedEvidence(executed));
   }
 
@@ -488,11 +498,11 @@ export class ReadsOfKilledReplicas {
     if (wasReadable === null || !isTold) return 'unknown';
     const label = this.violations.label(client);
     const text =
-      `${label} read ${operation} as "${answer.result}", ` +
-      'but no slot since the beginning of the read gives this result';
+      `${label} got "${answer.result}" for ${operation}, ` +
+      'but no state of the log since the read began gives this result';
     const first = evidence(
       origin,
-      `${label} invoked ${operation}; all operations that had ended by then are below slot ${from}`,
+      `${label} invoked ${operation}; all operations completed by then are in slots below ${from}`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

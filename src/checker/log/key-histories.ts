@@ -142,7 +142,7 @@ export class KeyHistories {
   #charge(key: string, event: HistoryEvent, origin: EvidenceRecord): void {
     const result = event.type === 'answer' ? shortenedText(event.result) : '';
     const text = `no order of the operations on ${key} explains the answer "${result}"`;
-    const first = evidence(origin, `an order explains all earlier operations on ${key}`);
+    const first = evidence(origin, `the earlier operations on ${key} still had a valid order`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',

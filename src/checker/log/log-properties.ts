@@ -83,7 +83,7 @@ export class LogProperties {
       const label = this.violations.label(node);
       const known = `its last snapshot covered the slots below ${before.snapshotBelow}`;
       const text = `${label} restarts at slot ${held.snapshotBelow}, but ${known}`;
-      const first = evidence(origin, `no snapshot of ${label} up to slot ${held.snapshotBelow} was reported`);
+      const first = evidence(origin, `${label} had reported no snapshot of the slots below ${held.snapshotBelow}`);
       this.violations.addMissingEvent(
         'total-order',
         text,
@@ -191,7 +191,7 @@ export class LogProperties {
     const text =
       `${label} compacts the slots below ${slot}, but its snapshot covers ` +
       `only those below ${acceptor.snapshotBelow}`;
-    const first = evidence(origin, `no snapshot of ${label} up to slot ${slot} was reported`);
+    const first = evidence(origin, `${label} had reported no snapshot of the slots below ${slot}`);
     this.violations.addMissingEvent(
       'snapshot-keeps-slots',
       text,
@@ -259,8 +259,8 @@ export class LogProperties {
 
   #reportVoteOfNonMember(acceptor: Acceptor, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const text = `${label} accepts ${words}, but is a member of no configuration`;
-    const first = evidence(origin, `its disk ${acceptor.disk} is missing in all reported configurations`);
+    const text = `${label} accepts ${words}, but is not a member of any configuration`;
+    const first = evidence(origin, `its disk ${acceptor.disk} is not listed in any known configuration`);
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }
 
@@ -285,7 +285,7 @@ export class LogProperties {
     const text = `${label} accepts ${what}, but is not a member of that slot's configuration`;
     const first = evidence(
       origin,
-      `configuration ${configuration.number} decides slot ${history.slot}, and ${label} is not in it`,
+      `slot ${history.slot} belongs to configuration ${configuration.number}, and ${label} is not in it`,
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
   }
@@ -304,7 +304,7 @@ export class LogProperties {
       quorums.phase1 === sizes.phase1 &&
       quorums.phase2 === sizes.phase2;
     if (isWanted) return;
-    const told = evidence(origin, `${this.violations.label(node)} began with other members or quorums`);
+    const told = evidence(origin, `${this.violations.label(node)} began with different members or quorum sizes`);
     const who = wanted.map((each) => this.violations.label(each)).join(', ');
     const first = evidence(origin, `the log must begin with ${who} and quorums of ${sizes.phase1} and ${sizes.phase2}`);
     this.violations.addViolation(
@@ -324,7 +324,7 @@ export class LogProperties {
   ): void {
     const words = (each: number): string => batchOrDigestText(each, known.textDigest === each ? known.valueText : null);
     const label = this.violations.label(node);
-    const text = `${label} applies ${words(digest)} in slot ${known.slot}, where ${words(chosen.digest)} is chosen`;
+    const text = `${label} applies ${words(digest)} in slot ${known.slot}, but ${words(chosen.digest)} was chosen`;
     const second = evidence(origin, `${label} applied ${words(digest)} in slot ${known.slot}`);
     this.violations.addViolation('agreement', text, this.chosenValues.quorumEvidence(known, chosen), second);
   }

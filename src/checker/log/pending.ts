@@ -128,8 +128,9 @@ export class PromiseCrossCheck {
 
   #charge({ leader, ballot, acceptor, origin }: CountedPromise): void {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
-    const text = `${who} leads at ${this.violations.ballotText(ballot)} with a ` + `promise that ${whose} never gave`;
-    const first = evidence(origin, `${whose} reported no promise ${this.violations.ballotText(ballot)}`);
+    const ballotText = this.violations.ballotText(ballot);
+    const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
+    const first = evidence(origin, `${whose} reported no promise ${ballotText}`);
     this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
   }
 }
@@ -218,7 +219,7 @@ export class PendingQuorums {
     if (!this.#pending.has(slot)) return;
     const configuration = this.configurations.configurationAt(slot);
     if (configuration === null) {
-      if (isTold) this.#doubt(claim, 'no report shows the members');
+      if (isTold) this.#doubt(claim, 'the members for this slot are unknown');
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
@@ -237,7 +238,7 @@ export class PendingQuorums {
     );
     if (Math.max(...withLost) >= configuration.quorums.phase2) {
       const who = formatList(lost.map(({ node }) => this.violations.label(node)));
-      this.#doubt(claim, `votes of ${who} are lost with ${lost.length === 1 ? 'its' : 'their'} last reports`);
+      this.#doubt(claim, `the last reports from ${who} are lost, and may have contained votes`);
     } else {
       this.#close(slot);
       this.#charge(claim, configuration, best);

@@ -39,7 +39,7 @@ const properties = {
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
     broadcastSentence:
-      'each learner learned all slots in order, without a gap, and began with the first slot after each start',
+      'each learner learned all slots in order, without a gap, beginning at the first slot whenever it started',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',
@@ -48,13 +48,13 @@ const properties = {
     broadcastSentence: 'each learner learned a prefix of the decided log',
   },
   membership: {
-    sentence: 'each quorum belonged to the configuration that was active at its slot',
+    sentence: 'each slot was decided by a quorum of the configuration that was active for that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each quorum consisted of acceptors of this run that had not lost their disks',
+    broadcastSentence: 'every acceptor in a quorum belonged to this run and had not lost its disk',
   },
   'promise-monotone': {
-    sentence: 'no acceptor lowered its promise, not even in a restart',
+    sentence: 'no acceptor lowered its promise, even after a restart',
     paperLabel: 'A1',
     needsOnlyDecisions: true,
   },
@@ -64,10 +64,10 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'no acceptor lost a vote, except for slots in a snapshot',
+    sentence: 'no acceptor forgot a vote, unless a snapshot covered its slot',
     paperLabel: 'A3',
     needsOnlyDecisions: false,
-    broadcastSentence: 'no acceptor lost a vote in a restart',
+    broadcastSentence: 'no acceptor forgot a vote when it restarted',
   },
   'one-value-per-ballot': {
     sentence: 'no ballot carried two values in one slot',
@@ -86,7 +86,7 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot holds all decided slots below it, and only slots in a snapshot were compacted',
+    sentence: 'each snapshot matched the decided log, and only slots covered by a snapshot were compacted',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,
@@ -124,10 +124,10 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'whenever there were no faults for long enough, every client was answered',
+    sentence: 'every client got an answer once faults had stopped for long enough',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'whenever there were no faults for long enough, every client learned the decision',
+    broadcastSentence: 'every client learned the decision once faults had stopped for long enough',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -142,7 +142,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner left out a value, and whenever there were no faults for long enough, all were learned',
+    sentence: 'no learner skipped a value, and every value was learned once faults had stopped for long enough',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

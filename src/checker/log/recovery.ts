@@ -106,7 +106,7 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
-  judgeVotesOnDisk(logProperties, acceptor, held, 'forgot in its restart', record);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'restarted and forgot', record);
   if (held.latestSnapshot !== null) logProperties.appliedSlots.recordDiskSnapshot(held.latestSnapshot, record);
   for (const [slot, { ballot, value }] of held.accepted) {
     logProperties.recordVote(
@@ -176,12 +176,12 @@ export function judgeCheckpoint(
       'promise-monotone',
       text,
       first,
-      evidence(origin, 'its checkpoint held a lower promise'),
+      evidence(origin, 'its checkpoint contained a lower promise, or none'),
     );
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'omits from its checkpoint', origin);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'writes a checkpoint that does not record', origin);
 }
 
 function judgeVotesOnDisk(
@@ -213,7 +213,7 @@ function judgeVotesOnDisk(
     const text = `${label} ${verb} that it accepted ${what} in slot ${slot}`;
     const first = evidence(vote.origin, `${label} had accepted ${what}`);
     const holds = isOther
-      ? `its disk has ${batchOrDigestText(0, kept?.value ?? '')} there`
+      ? `its disk has ${batchOrDigestText(0, kept?.value ?? '')} in that slot`
       : 'its disk has neither that vote nor a snapshot that covers the slot';
     logProperties.violations.addViolation('votes-kept', text, first, evidence(origin, holds));
     return; // One report is enough, even if several slots are affected.

@@ -161,7 +161,7 @@ function judgePromiseSent(
   const { promised } = acceptor;
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
-    const text = `${label} sends a promise of ${ballot}, but has promised ${held}`;
+    const text = `${label} sends promise ${ballot}, but its disk says that it promised ${held}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
     const second = evidence(record, `${label} sent promise ${ballot}`);
@@ -196,11 +196,16 @@ function judgePromiseReport(
     if (isChosenValue(logProperties, history, proposal.value)) continue;
     const what = `${violations.ballotText(proposal.ballot)} = ${batchOrDigestText(digest, proposal.value)}`;
     const promisedBallot = violations.ballotText(ballot);
-    const text = `promise ${promisedBallot} of ${label} reports ${what} in slot ${slot}, which it never accepted`;
-    violations.addMissingEvent('safe-at', text, evidence(record, 'it never reported such a vote'), sent);
+    const text = `in promise ${promisedBallot}, ${label} reports ${what} in slot ${slot}, which it never accepted`;
+    violations.addMissingEvent(
+      'safe-at',
+      text,
+      evidence(record, `no record shows that ${label} accepted this proposal`),
+      sent,
+    );
   }
   if (compactedBelow > acceptor.snapshotBelow) {
-    const text = `promise ${violations.ballotText(ballot)} of ${label} omits the slots below ${compactedBelow}`;
+    const text = `in promise ${violations.ballotText(ballot)}, ${label} omits the slots below ${compactedBelow}`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', `${text}, which it has not compacted`, first, sent);
   }
@@ -244,7 +249,7 @@ function judgeHiddenVotes(
       const acceptedBallot = logProperties.violations.ballotText(candidate.ballot);
       const what = `${acceptedBallot} = ${batchOrDigestText(candidate.digest, history.valueText)}`;
       const promisedBallot = logProperties.violations.ballotText(ballot);
-      const text = `promise ${promisedBallot} of ${label} hides that it accepted ${what} in slot ${slot}`;
+      const text = `in promise ${promisedBallot}, ${label} fails to report that it accepted ${what} in slot ${slot}`;
       const first = evidence(candidate.origin, `${label} had accepted ${what}`);
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
@@ -287,7 +292,7 @@ function judgeVoteSent(
     if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
     const label = violations.label(record.node);
     const text = `${label} votes for ${violations.ballotText(ballot)} in slot ${slot} without having accepted it`;
-    const before = evidence(record, `${label} had reported no such vote`);
+    const before = evidence(record, `no record shows that ${label} accepted this proposal`);
     const after = evidence(record, `${label} voted for ${violations.ballotText(ballot)} in slot ${slot}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;

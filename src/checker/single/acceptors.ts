@@ -235,7 +235,7 @@ export function judgeVote(
   const accepted = history.acceptors.get(node)?.accepted ?? null;
   const first =
     accepted === null
-      ? evidence(origin, `${violations.label(node)} had reported no accepted proposal`)
+      ? evidence(origin, `no record shows that ${violations.label(node)} accepted a proposal`)
       : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.ballotText(accepted.value.ballot)}`);
   const text = `${violations.label(node)} votes for ${what} without having accepted it`;
   violations.addMissingEvent(
@@ -258,7 +258,7 @@ export function judgeVoteFromOtherDisk(
   boot: EvidenceRecord,
 ): void {
   const text = `${violations.label(node)} votes although it lost the disk with its promises`;
-  const first = evidence(boot, `${violations.label(node)} started without its earlier disk`);
+  const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
   violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
 }
 
@@ -276,11 +276,11 @@ export function judgeRecovery(
   const known = higherPromise(promised, highestUnreportedBallot);
   if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
     const text =
-      `${violations.label(node)} forgot in its restart that it promised ` + `${violations.ballotText(known.value)}`;
+      `${violations.label(node)} restarted and forgot that it promised ` + `${violations.ballotText(known.value)}`;
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), holds);
   } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
     const what = `${violations.ballotText(accepted.value.ballot)} = ${accepted.value.value}`;
-    const text = `${violations.label(node)} forgot in its restart that it accepted ${what}`;
+    const text = `${violations.label(node)} restarted and forgot that it accepted ${what}`;
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
     violations.addViolation('promise-monotone', text, first, holds);
   }
@@ -305,7 +305,7 @@ export function judgeUnreportedBallot(
     const { promised } = recoveredState;
     if (promised !== null && compareBallots(promised, received.value) >= 0) return;
     const promisedBallot = violations.ballotText(received.value);
-    const text = `${violations.label(node)} forgot in its restart that it promised ${promisedBallot}`;
+    const text = `${violations.label(node)} restarted and forgot that it promised ${promisedBallot}`;
     const second = evidence(recoveredState.origin, 'at the restart, the disk did not contain this promise');
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, received, node), second);
     return;
@@ -358,7 +358,7 @@ const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: Evid
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `${labelOfOrigin(violations, origin)} had reported no promise`);
+  evidence(origin, `no record shows that ${labelOfOrigin(violations, origin)} stored a promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

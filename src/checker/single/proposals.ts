@@ -206,9 +206,9 @@ export function judgeReceivedDecision(
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
   const what = `${value} as the decision of decree ${history.decree}`;
-  const text = `${violations.label(node)} knows ${what} before anybody decided it`;
+  const text = `${violations.label(node)} learns ${what} before anybody decided it`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
-  const second = evidence(origin, `${violations.label(node)} knew ${value}`);
+  const second = evidence(origin, `${violations.label(node)} learned ${value}`);
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
 }
 
@@ -252,7 +252,7 @@ export function judgeProposal(
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
-  const text = `${violations.label(node)} proposes ${what}, which no quorum of promises allows`;
+  const text = `${violations.label(node)} proposes ${what} without a quorum of promises that allows this value`;
   const heard = [...promises]
     .map(([from, report]) => `${violations.label(from)}: ${reportText(violations, report)}`)
     .join('; ');

@@ -179,7 +179,10 @@ export class DecreeStepReader {
     if (history === null) {
       const decided = this.#decreeHistories.retiredDecision(decree);
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
-      else this.violations.addUnknownReason(`decree ${decree} was dropped from memory before it was decided`);
+      else
+        this.violations.addUnknownReason(
+          `the checker dropped decree ${decree} from its memory before the decree was decided`,
+        );
       return;
     }
     if (effect.type === 'chosen') judgeQuorum(this.violations, 'chosen-means-quorum', history, node, proposal, record);

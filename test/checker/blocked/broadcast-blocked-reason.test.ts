@@ -17,7 +17,7 @@ test.each<[name: string, killed: readonly NodeId[], groups: readonly (readonly N
     'links',
     [],
     [[p1, a1], [p2, a2], [a3]],
-    'because of the partition, no proposer reaches a quorum of 2 acceptors: p1 reaches a1, p2 reaches a2',
+    'because of the partition, no proposer can reach a quorum of 2 acceptors: p1 reaches a1, p2 reaches a2',
   ],
 ])('names the missing %s', async (_name, killed, groups, sentence) => {
   const blockedReason = new BlockedReason();

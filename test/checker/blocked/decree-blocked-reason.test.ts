@@ -163,7 +163,7 @@ describe('whom the network lets hear whom', () => {
     [
       'a partition in which nobody has both',
       { groups: [[p0, a2], [p1, a3], [a4]] },
-      'because of the partition, no proposer reaches a quorum (2 of 3 acceptors): p0 reaches a2, p1 reaches a3',
+      'because of the partition, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a2, p1 reaches a3',
     ],
     [
       'a proposer without any acceptor',
@@ -173,7 +173,7 @@ describe('whom the network lets hear whom', () => {
           [a2, a3, a4],
         ],
       },
-      'because of the partition, no proposer reaches a quorum (2 of 3 acceptors): p0 reaches no ' +
+      'because of the partition, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches no ' +
         'acceptor, p1 reaches no acceptor',
     ],
     [
@@ -189,18 +189,18 @@ describe('whom the network lets hear whom', () => {
     [
       'learners apart',
       { groups: [[p0, p1, a2, a3, a4], [l5]] },
-      'because of the partition, no learner gets the votes: l5',
+      'because of the partition, the votes do not reach any learner (l5)',
     ],
     [
       'clients apart',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, no client reaches the proposers that can reach a quorum: p0 and p1',
+      'because of the partition, no client can reach any proposer that can reach a quorum (p0 and p1)',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [
       'links cut one way each',
       { rules: [cut(p0, a2), cut(a3, p0), cut(p1, a2), cut(p1, a3), cut(a4, p1)] },
-      'because of cut links, no proposer reaches a quorum (2 of 3 acceptors): p0 reaches a4, p1 reaches no acceptor',
+      'because of cut links, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a4, p1 reaches no acceptor',
     ],
     [
       'links that lose one type alone',
@@ -221,7 +221,7 @@ describe('whom the network lets hear whom', () => {
           ],
         }).exits(a3),
       ),
-    ).toBe('because of the partition, no proposer reaches a quorum (2 of 3 acceptors): p0 reaches a2, p1 reaches a4');
+    ).toBe('because of the partition, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a2, p1 reaches a4');
   });
 });
 

@@ -55,7 +55,7 @@ describe('why a log does not go on', () => {
     [
       'a partition leaves nobody a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
-      'slot 1: because of the partition, no member reaches a quorum (2 of 3): r0 reaches ' +
+      'slot 1: because of the partition, no member can reach a quorum (2 of 3): r0 reaches ' +
         'nobody, r1 reaches nobody, r2 reaches nobody',
     ],
     [
@@ -226,7 +226,7 @@ test('answered: each operation has its answer, and each live replica applied the
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   expect(stateOf(0)).toEqual({ state: 'held', text: '1 operation answered, and all 3 live replicas applied 1 slot' });
   script.invokes(2, 'put a 2');
-  expect(stateOf(1_000)).toEqual({ state: 'failed', text: '1 of 2 operations of c3 have an answer after 1 s' });
+  expect(stateOf(1_000)).toEqual({ state: 'failed', text: '1 of 2 operations from c3 have been answered after 1 s' });
   script.exits(c3);
   expect(stateOf(1_000).state).toBe('held');
 });
@@ -247,7 +247,7 @@ test('answered: nothing held before the replica that answered has told which slo
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered, but no report shows yet what r0 executed',
+    'every operation is answered, but the latest reports from r0 have not arrived yet',
   );
   expect(stateOf(script.records)).toBe(
     'every operation is answered, but r1 and r2 have not executed all slots up to 1',

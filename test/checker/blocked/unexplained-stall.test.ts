@@ -28,7 +28,7 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
   return judge.verdict();
 }
 
-const unexplained = 'no reason was found, so this may be a bug of this program';
+const unexplained = 'no reason was found, so this may be a bug in paxos-tui';
 
 describe('a client waits and nothing moves', () => {
   test('with a quorum that lives on, progress is violated after 90 seconds, and not before', () => {
@@ -65,7 +65,7 @@ describe('a client waits and nothing moves', () => {
     const script = up().process(r1, { type: 'disk-lies', lies: true }).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('the disk of r1 lost data that it had reported as durable, and the cluster may need that data');
+    expect(stuck).toBe('the disk of r1 lost data that it claimed to have saved, and the cluster may need that data');
     expect(violations).toEqual([]);
   });
 

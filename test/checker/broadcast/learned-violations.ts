@@ -7,14 +7,14 @@ export const learnedViolations: readonly Case[] = [
     property: 'validity',
     rule: 'a value is decided that nobody submitted',
     levels: steps,
-    text: 'slot 2 has "x", which no client submitted',
+    text: 'slot 2 contains "x", which no client submitted',
     breaks: (script) => script.decides(2, x, []),
   },
   {
     property: 'validity',
     rule: 'a value was changed on its way',
     levels: steps,
-    text: 'slot 2 has "x", but the client submitted "z"',
+    text: 'slot 2 contains "x", but the client submitted "z"',
     breaks: (script) => {
       script.submits(c1, 2, 'z');
       script.decides(2, x, []);
@@ -24,7 +24,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner prints a value again that was decided twice',
     levels: steps,
-    text: 'l1 printed 3 lines, but the slots below 3 have 2',
+    text: 'l1 printed 3 lines, but should have printed 2 for the slots below 3',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
@@ -38,7 +38,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner prints another line than the log has there',
     levels: steps,
-    text: 'l1 printed "7" as line 3, but that line of the log is "x"',
+    text: 'l1 printed "7" as line 3, but according to the log that line is "x"',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, []);
@@ -83,7 +83,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a learner leaves a value of a slot out',
     levels: steps,
-    text: 'l2 printed 2 lines, but the slots below 3 have 3: "x" of slot 2 is left out',
+    text: 'l2 printed 2 lines, but should have printed 3 for the slots below 3: it skipped "x" in slot 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);
@@ -94,7 +94,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a late learner never catches up, though nothing stands in the way',
     levels: steps,
-    text: 'l2 printed 2 of 3 lines and no more, although there were no faults for 30 s',
+    text: 'l2 printed only 2 of 3 lines, although there were no faults for 30 s',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);
@@ -106,7 +106,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'progress',
     rule: 'a client waits for ever',
     levels: steps,
-    text: 'c1 waits for the answer to x, although there were no faults for 30 s',
+    text: 'c1 is still waiting for the answer to x, although there were no faults for 30 s',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       waits(script, 31_000);

@@ -53,7 +53,7 @@ export const logViolations: readonly Case[] = [
     property: 'total-order',
     rule: 'a learner leaves a slot out',
     levels: both,
-    text: 'l1 applies slot 3, but its next slot is 2',
+    text: 'l1 applies slot 3, but should apply slot 2 next',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, '', []);
@@ -65,7 +65,7 @@ export const logViolations: readonly Case[] = [
     property: 'total-order',
     rule: 'a learner that restarts does not begin with the first slot',
     levels: steps,
-    text: 'l2 applies slot 1, but its next slot is 0',
+    text: 'l2 applies slot 1, but should apply slot 0 next',
     breaks: (script) => {
       script.exits(l2);
       script.boots(l2);
@@ -85,7 +85,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an acceptor votes that no table seats: it is wiped and has another disk',
     levels: both,
-    text: ' in slot 2, but is a member of no configuration',
+    text: ' in slot 2, but is not a member of any configuration',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -118,14 +118,14 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an extension takes a seat away',
     levels: both,
-    text: 'configuration 1 of this run: it differs from configuration 0 in a3',
+    text: 'configuration 1 is invalid: it disagrees with configuration 0 about a3',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
     property: 'membership',
     rule: 'an extension gives a seat to another disk',
     levels: both,
-    text: 'configuration 1 of this run: it differs from configuration 0 in a3',
+    text: 'configuration 1 is invalid: it disagrees with configuration 0 about a3',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -135,7 +135,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'quorums are counted of those that happened to be there',
     levels: both,
-    text: 'with 3 acceptors, quorums of 1 and 1 may have no member in common',
+    text: 'with 3 acceptors, quorums of size 1 and 1 may not overlap',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
@@ -193,7 +193,7 @@ export const logViolations: readonly Case[] = [
     property: 'votes-kept',
     rule: 'an acceptor comes back with its disk and without its vote',
     levels: steps,
-    text: 'a1 forgot in its restart that it accepted 1.p1 = 7 in slot 0',
+    text: 'a1 restarted and forgot that it accepted 1.p1 = 7 in slot 0',
     breaks: (script) => {
       script.exits(a1);
       script.boots(a1, [{ type: 'log-promised', ballot: b('1.21') }], diskOf(a1));
@@ -213,7 +213,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader overlooks what promises report',
     levels: steps,
-    text: 'p2 proposes 2.p2 = x in slot 0, which no quorum of promises allows',
+    text: 'p2 proposes 2.p2 = x in slot 0 without a quorum of promises that allows this value',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [
@@ -227,7 +227,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise hides what its acceptor accepted',
     levels: steps,
-    text: 'promise 2.p2 of a2 hides that it accepted 1.p1 = 7 in slot 0',
+    text: 'in promise 2.p2, a2 fails to report that it accepted 1.p1 = 7 in slot 0',
     breaks: (script) =>
       script.leads('2.22', [
         [a2, []],
@@ -238,7 +238,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader counts one promise for a quorum',
     levels: both,
-    text: 'p2 leads at 2.p2 from slot 0 on with 1 promise, but a quorum needs 2',
+    text: 'p2 leads in ballot 2.p2 from slot 0 on with 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {

@@ -88,7 +88,7 @@ describe('a value that met no rival', () => {
         'a2 accepted 1.p0 = x at 0.007 s; it had promised 1.p0 and nothing higher.',
         'a3 accepted 1.p0 = x at 0.008 s; it had promised 1.p0 and nothing higher.',
         'a4 did not accept it.',
-        'Ballot 1.p0: p0 proposed x at 0.006 s with the promises of a2 and a3, which ' +
+        'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3, which ' +
           'reported no value, so it was free to choose.',
         'c6 proposed x at 0.001 s; the request of c6 reached p0 at 0.002 s.',
         'p0 and l5 counted a quorum, from 0.010 s on.',
@@ -124,9 +124,9 @@ describe('a value that was adopted', () => {
     expect(sentencesOf(adopted())[0]).toEqual(
       expect.arrayContaining([
         expect.stringMatching(
-          /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x \(promises of a3 and a4\)\.$/,
+          /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x \(promises from a3 and a4\)\.$/,
         ),
-        expect.stringMatching(/^Ballot 1\.p0 before it: p0 proposed x .* so it was free to choose\.$/),
+        expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it was free to choose\.$/),
         expect.stringMatching(/^a4 accepted 2\.p1 = x .*; it had promised 2\.p1 and nothing higher\.$/),
       ]),
     );
@@ -160,7 +160,7 @@ test('a chain of three ballots keeps the lower reports that did not count', () =
   const [certificate] = certify(script.records).certificatesOf(decree);
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
-    expect.stringMatching(/because a4 reported 2\.p1 = x, while a3 reported 1\.p0 = x, from a lower ballot \(/),
+    expect.stringMatching(/because a4 reported 2\.p1 = x, while a3 reported 1\.p0 = x, which has a lower ballot \(/),
   );
 });
 
@@ -180,7 +180,7 @@ describe('what is wrong or missing is shown as it is', () => {
     expect(both).toHaveLength(2);
     expect(both[0]?.[0]).toMatch(/^y was chosen .* ballot 2\.p1/);
     expect(both[1]).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x .* promised 2\.p1, which FORBADE this\.$/),
+      expect.stringMatching(/^a3 accepted 1\.p0 = x .* promised 2\.p1, so it BROKE its promise\.$/),
     );
   });
 
@@ -188,7 +188,8 @@ describe('what is wrong or missing is shown as it is', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
-      'x was reported as decided in decree 0, but only 1 of 3 acceptors accepted it in ballot 1.p0, and a quorum is 2.',
+      'x was reported as decided in decree 0, but only 1 of 3 acceptors accepted it in ballot 1.p0, ' +
+        'and a quorum needs 2.',
     );
   });
 
@@ -238,7 +239,7 @@ describe('what is wrong or missing is shown as it is', () => {
       'the highest ballot is 1.p0, for x: 1 of 3 acceptors accepted it',
     );
     expect(progressSentence(certify(new TraceScript().records).progressOf(decree), small)).toBe(
-      'no proposer began a ballot',
+      'no proposer has started a ballot',
     );
   });
 

@@ -49,15 +49,14 @@ const controls: readonly Control[] = [
   {
     what: 'a swap at one learner',
     learn2: lines('5', '41', '7', '5', '300', '7', '12'),
-    found: { 'same-order': ['line 2: learn1 has "7", learn2 has "41"; lines 2 and 3 have changed places'] },
+    found: { 'same-order': ['line 2: learn1 has "7", learn2 has "41"; lines 2 and 3 are swapped'] },
   },
   {
     what: 'another order at one learner',
     learn2: lines('5', '41', '5', '7', '300', '7', '12'),
     found: {
       'same-order': [
-        'line 2: learn1 has "7", learn2 has "41"; both have the same values, but ' +
-          '3 lines differ, the last one being line 4',
+        'line 2: learn1 has "7", learn2 has "41"; same values in a different order: ' + '3 lines differ, up to line 4',
       ],
     },
   },
@@ -118,8 +117,8 @@ const controls: readonly Control[] = [
     found: {
       'same-order': ['learn2 is empty, learn1 has 7 lines'],
       'all-learned': [
-        'learn2 lacks "5" (prop1, line 1, 2 times in all)',
-        'learn2 lacks "7" (prop1, line 2, 2 times in all)',
+        'learn2 lacks "5" (prop1, line 1, proposed 2 times)',
+        'learn2 lacks "7" (prop1, line 2, proposed 2 times)',
         'learn2 lacks "12" (prop1, line 4)',
         'learn2 lacks "300" (prop2, line 2)',
         'learn2 lacks "41" (prop2, line 3)',
@@ -191,7 +190,7 @@ describe('with one acceptor of three', () => {
   test('a learner that learned is named', () => {
     const checks = judge({ learn1: '', learn2: lines('7', '5') }, one);
     expect(failed(checks)['nothing-learned']).toEqual([
-      'learn2, line 1: "7" was learned with 1 of 3 acceptors, and 1 line more',
+      'learn2, line 1: "7" was learned with only 1 of 3 acceptors (and 1 more line)',
     ]);
     expect(hasPassed(checks)).toBe(false);
   });

@@ -62,12 +62,15 @@ describe('right answers', () => {
 test('counts how often clients found a lower committed offset than before', () => {
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
-  expect(judge.verdict().limits).toEqual(['committed offsets went back 1 time, so clients read messages again']);
+  expect(judge.verdict().limits).toEqual(['committed offsets moved backwards 1 time, so clients reread messages']);
 });
 
 describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
-    [[send(1, 5), send(2, 5)], 'unique-offsets: offset 5 of key k was given twice: n1 has 1 there, and n2 has 2'],
+    [
+      [send(1, 5), send(2, 5)],
+      'unique-offsets: offset 5 of key k was assigned twice: n1 has 1 at this offset, but n2 has 2',
+    ],
     [
       [
         send(1, 5),
@@ -101,12 +104,15 @@ describe('wrong answers', () => {
       [send(1, 5), poll(6, [[5, 1]])],
       'growing-offsets: in a poll of key k, n2 was asked for offset 6 or later, but returned offset 5',
     ],
-    [[poll(0, [[5, 1]])], 'nothing-invented: n1 holds 1 at offset 5 of key k, which nobody had sent in this run'],
+    [[poll(0, [[5, 1]])], 'nothing-invented: n1 returned 1 at offset 5 of key k, which nobody had sent in this run'],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: the committed offset of key k is 6 at n1, but clients had committed 4 at most',
+      'committed-offsets: n1 says that the committed offset of key k is 6, but clients had only committed up to 4',
     ],
-    [[committed(1)], 'committed-offsets: the committed offset of key k is 1 at n1, but nobody had committed one'],
+    [
+      [committed(1)],
+      'committed-offsets: n1 says that the committed offset of key k is 1, but no client had committed an offset',
+    ],
     [
       [
         [
@@ -114,7 +120,7 @@ describe('wrong answers', () => {
           { type: 'poll_ok', msgs: { k: [5] } },
         ],
       ],
-      'well-formed: n1 answered poll of c1 in a wrong form: ' +
+      "well-formed: n1 sent a malformed answer to c1's poll request: " +
         'expected "msgs" with a list of [offset, message] for each key, found {"k":[5]}',
     ],
   ])('%j', (exchanges, sentence) => {

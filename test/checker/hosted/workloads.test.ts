@@ -78,7 +78,7 @@ describe('wrong answers', () => {
     [
       'echo',
       [[{ type: 'echo', echo: 'a' }, ok('echo')]],
-      'well-formed: n1 answered echo of c1 in a wrong form: expected "echo" with a value, found none',
+      'well-formed: n1 sent a malformed answer to c1\'s echo request: expected "echo" with a value, found none',
     ],
     [
       'unique-ids',
@@ -86,7 +86,7 @@ describe('wrong answers', () => {
         [{ type: 'generate' }, ok('generate', { id: 1 })],
         [{ type: 'generate' }, ok('generate', { id: 1 })],
       ],
-      'unique-ids: the id 1 was given by n1 and by n2',
+      'unique-ids: the id 1 was handed out by n1 and by n2',
     ],
     [
       'broadcast',
@@ -94,12 +94,12 @@ describe('wrong answers', () => {
         [{ type: 'broadcast', message: 5 }, ok('broadcast')],
         [{ type: 'read' }, ok('read', { messages: [7] })],
       ],
-      'nothing-invented: n2 holds 7, which nobody had added in this run',
+      'nothing-invented: n2 returned 7, which nobody had added in this run',
     ],
     [
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
-      'nothing-lost: the final read of n2 lacks 1 of 1 acknowledged element: 5, which n1 had acknowledged',
+      'nothing-lost: the final read at n2 is missing 1 of 1 acknowledged element: 5, which n1 had acknowledged',
     ],
     [
       'broadcast',
@@ -116,7 +116,7 @@ describe('wrong answers', () => {
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: the final read of n2 returned 4, but 5 were acknowledged',
+      'right-sum: the final read at n2 returned 4, but the acknowledged additions sum to 5',
     ],
     [
       'g-counter',
@@ -124,7 +124,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: 5 }, ok('add')],
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
-      'nothing-invented: n2 returned 6, but no additions give this sum',
+      'nothing-invented: n2 returned 6, but the additions so far cannot add up to that',
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -133,7 +133,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: -2 }, ok('add')],
         [{ type: 'read' }, ok('read', { value })],
       ],
-      `nothing-invented: n1 returned ${value}, but no additions give this sum`,
+      `nothing-invented: n1 returned ${value}, but the additions so far cannot add up to that`,
     ]),
     [
       'lin-kv',
@@ -214,13 +214,13 @@ test('of a node that is silent in the end nobody knows what it holds', () => {
 
 test('without final reads nobody knows what was lost', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
-  expect({ state, unknown }).toEqual({ state: 'unknown', unknown: ['the run was ended before its final reads'] });
+  expect({ state, unknown }).toEqual({ state: 'unknown', unknown: ['the run was stopped before the final reads'] });
 });
 
 test('a node that goes on inventing is told of once', () => {
   const read: Exchange = [{ type: 'read' }, ok('read', { value: [7] })];
   expect(verdictOf('g-set', [read, read, read, read]).said).toEqual([
-    'nothing-invented: n1 holds 7, which nobody had added in this run',
-    'nothing-invented: n2 holds 7, which nobody had added in this run',
+    'nothing-invented: n1 returned 7, which nobody had added in this run',
+    'nothing-invented: n2 returned 7, which nobody had added in this run',
   ]);
 });

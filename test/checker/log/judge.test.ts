@@ -56,7 +56,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica leaves a slot out',
     levels: both,
-    text: 'r0 applies slot 2, but its next slot is 1 (R2, R4)',
+    text: 'r0 applies slot 2, but should apply slot 1 next (R2, R4)',
     breaks: (script) => {
       script.decided[1] = '';
       script.decides('1.0', 2, x);
@@ -273,7 +273,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica that started again leaves slots out',
     levels: both,
-    text: 'r2 applies slot 1, but its next slot is 0',
+    text: 'r2 applies slot 1, but should apply slot 0 next',
     breaks: (script) => {
       script.exits(r2);
       script.boots(r2, []);
@@ -333,7 +333,7 @@ const cases: readonly Case[] = [
     property: 'membership',
     rule: 'all replicas know a configuration that no command of the log made',
     levels: ['steps'],
-    text: 'configuration 1 holds from slot 8 on, but no command in the log created it',
+    text: 'configuration 1 takes effect at slot 8, but no command in the log created it',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -344,7 +344,7 @@ const cases: readonly Case[] = [
     property: 'votes-kept',
     rule: 'a checkpoint holds another value as accepted',
     levels: ['steps'],
-    text: 'r1 omits from its checkpoint that it accepted 1.r0 = put a 1 in slot 0',
+    text: 'r1 writes a checkpoint that does not record that it accepted 1.r0 = put a 1 in slot 0',
     breaks: (script) => {
       const accepted = { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [x] } as const;
       script.acts(r1, persist({ type: 'checkpoint', records: [accepted] }));
@@ -354,7 +354,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise in two parts hides a vote in both',
     levels: ['steps'],
-    text: 'promise 2.r1 of r1 hides that it accepted 1.r0 = put a 1 in slot 0',
+    text: 'in promise 2.r1, r1 fails to report that it accepted 1.r0 = put a 1 in slot 0',
     breaks: (script) => {
       const part = (each: number): Effect => {
         const rest = { from: slot(0), compactedBelow: slot(0), stateVersion: 1, parts: 2, pvalues: [] };
@@ -367,7 +367,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise says that it forgot what no snapshot holds',
     levels: ['steps'],
-    text: 'promise 2.r1 of r1 omits the slots below 1, which it has not compacted',
+    text: 'in promise 2.r1, r1 omits the slots below 1, which it has not compacted',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -378,7 +378,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader counts a promise that nobody gave',
     levels: ['decisions'],
-    text: 'r1 leads at 2.r1 with a promise that r2 never gave',
+    text: 'r1 leads in ballot 2.r1, counting a promise that r2 never gave',
     breaks: (script) => {
       script.acts(r1, persist({ type: 'log-promised', ballot: b('2.1') }));
       script.acts(r1, { type: 'adopted', ballot: b('2.1'), from: slot(1), promises: [r1, r2] });
@@ -388,7 +388,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader proposes below the slots that it was promised',
     levels: ['decisions'],
-    text: 'r1 proposes at 2.r1 in slot 1, but was not the leader of this slot',
+    text: 'r1 proposes with ballot 2.r1 in slot 1, but was not the leader of this slot',
     breaks: (script) => {
       script.leads(
         '2.1',
@@ -406,7 +406,7 @@ const cases: readonly Case[] = [
     rule: 'the first snapshot of a slot is of another state than the log gives',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
-    text: 'two snapshots up to slot 1 differ',
+    text: 'two snapshots of the slots below 1 differ',
     breaks: (script) => {
       const { history } = script.applied(0, first);
       script.acts(r0, { type: 'snapshot', decree: slot(1), history, digest: 1, installed: false });
@@ -416,7 +416,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a text is decided that is no command',
     levels: ['steps'],
-    text: 'slot 1 contains no valid batch of commands',
+    text: 'slot 1 does not contain a valid batch of commands',
     breaks: (script) => script.decides('1.0', 1, `${command(1, 'put a 1')}and more`),
   },
   {
@@ -433,7 +433,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a number that was used comes again with another operation',
     levels: ['steps'],
-    text: 'slot 1 contains put a 7, but its client used that sequence number for put a 1',
+    text: 'slot 1 contains put a 7, but its client had used the same sequence number for put a 1',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

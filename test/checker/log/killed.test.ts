@@ -32,7 +32,9 @@ describe('what is lost with a killed process', () => {
   test.each(both)('leaves the verdict unknown at level %s, and never red', (level) => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
-    expect(verdict.unknown).toEqual([expect.stringContaining('votes of r1 are lost with its last reports')]);
+    expect(verdict.unknown).toEqual([
+      expect.stringContaining('the last reports from r1 are lost, and may have contained votes'),
+    ]);
   });
 
   test.each(both)('turns up again with what its disk holds, at level %s', (level) => {
@@ -59,7 +61,7 @@ describe('what is lost with a killed process', () => {
     const [violation] = verdictOf(script.told()).violations;
     expect(violation).toMatchObject({
       property: 'promise-monotone',
-      text: 'r1 forgot in its restart that it promised 5.r2 (A1)',
+      text: 'r1 restarted and forgot that it promised 5.r2 (A1)',
     });
   });
 
@@ -93,7 +95,7 @@ describe('what is lost with a killed process', () => {
   test('does not excuse a read that no state of the log gives', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
-    const text = 'c3 read get a as "(none)", but no slot since the beginning of the read gives this result';
+    const text = 'c3 got "(none)" for get a, but no state of the log since the read began gives this result';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 
