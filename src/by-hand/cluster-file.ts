@@ -74,7 +74,7 @@ export function standaloneClusterPreset(
     {
       name: file,
       title: `${formatQuantity(ports.length, 'replica')} of ${appTitles[logSettings.app]}, started by hand`,
-      teaches: 'replicas and clients that were started in terminals',
+      teaches: 'replicas and clients that were each started in their own terminal',
       configuration: { proposers: [], acceptors: [], learners: [], clients: [], log: logSettings },
       ports,
       storage: 'disk',
@@ -89,5 +89,5 @@ const appTitles: { readonly [app in AppName]: string } = {
   kv: 'a key-value store',
   bank: 'a bank',
   register: 'a register',
-  custom: 'a state machine of your own',
+  custom: 'your own state machine',
 };

@@ -63,7 +63,7 @@ export function readKeyFile(file: string): KeyResult {
       const expected = `expected the ${2 * keyBytes} hexadecimal digits that "paxos-tui key FILE" writes`;
       const isCut = /^[0-9a-f]+$/i.test(text) && text.length < 2 * keyBytes;
       const found =
-        text === '' ? 'an empty file' : isCut ? `only the first ${text.length}: copy the file again` : 'other text';
+        text === '' ? 'an empty file' : isCut ? `only ${text.length} digits: copy the file again` : 'other text';
       return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
     }
     const { mode } = statSync(file);

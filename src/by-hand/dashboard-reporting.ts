@@ -332,7 +332,7 @@ export class DashboardLink {
     if (frame !== null) this.options.onFrame(frame);
     else if (!this.#hasComplained) {
       this.#hasComplained = true;
-      this.options.note('the dashboard sent a request that this version does not know: the node ignores such requests');
+      this.options.note('ignoring a request from the dashboard: this version of paxos-tui does not support it');
     }
   }
 

@@ -89,7 +89,7 @@ export function presetOfPaxosConf(file: string, configuration: ClusterLayout, se
     {
       name: file,
       title: `an atomic broadcast with ${formatQuantity(configuration.acceptors.length, 'acceptor')}, started by hand`,
-      teaches: 'clients, proposers, acceptors and learners that were started in terminals',
+      teaches: 'clients, proposers, acceptors and learners that were each started in their own terminal',
       configuration,
       ports: [],
       storage: 'memory',

@@ -43,8 +43,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
       refused.add(sender.address);
       note(
         refusal === 'other key'
-          ? `${sender.address} uses another key: start all nodes and dashboards with the same --key`
-          : `${sender.address} runs another version: start all nodes and dashboards with the same version of paxos-tui`,
+          ? `${sender.address} uses a different key: start all nodes and dashboards with the same --key`
+          : `${sender.address} runs a different paxos-tui version: use the same version for all nodes and dashboards`,
       );
     },
     onNotice(bytes) {

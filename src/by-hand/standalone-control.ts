@@ -42,7 +42,7 @@ export class StandaloneControl {
 
   handleRequest(request: SessionRequest): SessionAnswer {
     if (isNodeFault(request))
-      return this.#rejectUnowned(request.node, 'faults of its process or disk cannot be set here');
+      return this.#rejectUnowned(request.node, 'this dashboard cannot inject process or disk faults into it');
     switch (request.type) {
       case 'kill':
       case 'stop':
@@ -62,7 +62,7 @@ export class StandaloneControl {
 
   #end(node: NodeId, how: 'stop' | 'kill'): SessionAnswer {
     if (!rolesOf(this.#nodes.configuration, node).includes('replica'))
-      return this.#rejectUnowned(node, 'end it in its own terminal');
+      return this.#rejectUnowned(node, 'stop it in its own terminal');
     if (!this.#nodes.isReachable(node)) return requestRejected(notReportingText(this.#nodes.configuration, node));
     this.#nodes.send(node, { type: how });
     return requestAccepted;
@@ -90,7 +90,7 @@ const clientStartCommands: { readonly [Name in PaxosProtocol]: string } = {
 };
 
 const notReportingText = (configuration: ClusterLayout, node: NodeId): string =>
-  `${labelOf(configuration, node)} does not report to this dashboard now`;
+  `${labelOf(configuration, node)} is not connected to this dashboard`;
 
 // A node that a user started and that reports to this dashboard's hub.
 

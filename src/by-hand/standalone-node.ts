@@ -214,7 +214,7 @@ async function openHostSocket(
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
   const whose = isStray ? `, since ${hosts[ownIndex]} is another host` : '';
-  const all = `port ${socket.port} at all addresses of this host (${localAddresses().join(', ')})${whose}`;
+  const all = `port ${socket.port} on all addresses of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
 
@@ -225,8 +225,8 @@ async function openHostSocket(
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
-    ? `the file does not name this host; to run replica ${own} here, first stop it on ${hosts[own]}`
-    : `this host is ${hosts[fitting]}, so expected --id ${fitting}, found ${own}`;
+    ? `the config file does not list this host; to run replica ${own} here, first stop it on ${hosts[own]}`
+    : `this host is ${hosts[fitting]}, so use --id ${fitting} instead of --id ${own}`;
 }
 
 /** Opens disk and chat log, and connects the worker to the socket. If they cannot be opened, the socket is closed. */
@@ -367,7 +367,7 @@ function createDuplicateReplicaCheck(note: (sentence: string) => void) {
       if (addresses.length < addressChangeThreshold || told.has(replica)) return;
       told.add(replica);
       const places = [...new Set(addresses)].sort().join(' and ');
-      note(`replica ${replica} runs more than once, on ${places}: stop all but one`);
+      note(`replica ${replica} is running in several places (${places}): stop all but one`);
     },
   };
 }

@@ -87,7 +87,7 @@ export async function startStandaloneSession(
     return { ok: false, otherDashboard: other };
   } catch (error) {
     await teardown.run();
-    return { ok: false, reason: `this cluster cannot be watched: ${errorReasonWithPath(error)}` };
+    return { ok: false, reason: `cannot attach to this cluster: ${errorReasonWithPath(error)}` };
   }
 }
 
@@ -109,7 +109,7 @@ class StandaloneClusterSession implements StandaloneSession {
     private readonly options: StandaloneSessionOptions,
     private readonly teardown: Teardown,
   ) {
-    this.#run = new RecordedRun(options.guardPath, teardown, 'the folder of this run is not removed');
+    this.#run = new RecordedRun(options.guardPath, teardown, 'the folder of this run will be left behind');
     this.ended = this.#run.ended;
     const heldMessages = this.#run.trackHeldMessages();
     const { journal } = this.#run;
@@ -156,14 +156,14 @@ class StandaloneClusterSession implements StandaloneSession {
     const note = (sentence: string): void => journal.note('warning', sentence);
     const { key, port } = remoteAccess;
     const onUnauthenticated = (address: string): void =>
-      note(`refused a connection from ${address}: it does not have the key`);
+      note(`refused a connection from ${address}: it does not have the cluster's key`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
     // The notice names our clock only on Linux. On other systems, the clock's name does not tell hosts apart.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());
-    journal.note('info', `nodes on other hosts can report here on TCP port ${remoteListener.port}`);
+    journal.note('info', `nodes on other hosts can connect to this dashboard on TCP port ${remoteListener.port}`);
   }
 
   subscribe(listener: (records: readonly TraceRecord[]) => void): () => void {
@@ -198,7 +198,7 @@ class StandaloneClusterSession implements StandaloneSession {
     } catch (error) {
       this.#run.journal.note(
         'warning',
-        `the discovery file of this dashboard cannot be written: ${errorReasonWithPath(error)}`,
+        `cannot write the file that nodes use to find this dashboard: ${errorReasonWithPath(error)}`,
       );
     }
   }

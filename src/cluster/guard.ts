@@ -43,7 +43,7 @@ export function startOrphanGuard(options: {
     stdio: ['pipe', 'ignore', 'ignore', ...terminal.stdio],
   });
   const { stdin, pid } = child;
-  if (pid === undefined || stdin === null) throw new Error('the guard process could not be started with /bin/sh');
+  if (pid === undefined || stdin === null) throw new Error('could not start the cleanup process with /bin/sh');
   let isDone = false;
   const gone = new Promise<void>((resolve) => {
     child.once('exit', () => {

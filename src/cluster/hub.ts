@@ -118,7 +118,7 @@ export class WebSocketHub {
       this.#noteOnce(admission.reason, `${admission.reason} was refused`);
       refuseUpgrade(socket, admission.status, `${admission.reason} is refused`);
     } else if (admission.admittedAs === 'viewer' && this.#viewers.size >= viewersMax) {
-      this.#noteOnce('viewers', `another viewer was refused: ${viewersMax} are connected`);
+      this.#noteOnce('viewers', `refused another viewer: the limit of ${viewersMax} viewers is reached`);
       refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
     } else {
       this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
@@ -197,7 +197,7 @@ export class WebSocketHub {
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {
       socket.terminate();
-      this.#noteOnce('slow viewer', 'another dashboard was disconnected, since it read too slowly');
+      this.#noteOnce('slow viewer', 'another dashboard was disconnected because it could not keep up');
       return;
     }
     let left: Promise<void> = Promise.resolve();

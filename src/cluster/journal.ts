@@ -182,9 +182,9 @@ export class Journal {
     const bytes = Buffer.from(`${lines.join('\n')}\n`);
     let reason: string | null = null;
     if (this.#writtenBytes + bytes.length > this.limits.bytes)
-      reason = `more than ${this.limits.bytes} bytes are too many`;
+      reason = `it has reached the limit of ${this.limits.bytes} bytes`;
     else if (this.#writtenRecords + lines.length > this.limits.records)
-      reason = `no more than ${this.limits.records} records can be read again`;
+      reason = `it has reached the limit of ${this.limits.records} records`;
     else {
       try {
         for (let from = 0; from < bytes.length; ) from += writeSync(this.#file, bytes, from);
@@ -193,7 +193,7 @@ export class Journal {
       } catch (error) {
         reason = writeErrorReason(error);
         ftruncateSync(this.#file, this.#writtenBytes); // Remove the incomplete last record.
-        this.#endProblem = `the recording ends before the run: ${reason}`;
+        this.#endProblem = `the recording is incomplete: ${reason}`;
       }
     }
     if (reason === null) return;

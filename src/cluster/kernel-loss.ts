@@ -33,7 +33,7 @@ export function planPacketLoss(preset: Preset): PacketLossPlan {
   if (multicast === undefined) {
     return {
       ok: false,
-      reason: `--netem needs an atomic broadcast over multicast, but ${preset.name} is something else`,
+      reason: `--netem works only with an atomic broadcast over multicast, and ${preset.name} is not one`,
     };
   }
   const everywhere = preset.rules.find(isUniformLoss);
@@ -66,7 +66,5 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   );
   if (!failed) return;
   const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
-  throw new Error(
-    `--netem kernel needs root and iptables (${found}); without --netem the nodes lose messages themselves`,
-  );
+  throw new Error(`--netem kernel needs root and iptables (${found}); without --netem, the nodes simulate the loss`);
 }

@@ -112,7 +112,7 @@ async function probeMulticastGroup(group: MulticastGroup, multicast: MulticastSe
     const comesBack = await receivesOwnDatagram(sender, receiver, group);
     return comesBack
       ? null
-      : `a datagram to the group ${place} did not come back; choose another interface with --set interface=`;
+      : `a test datagram sent to ${place} never arrived; choose another interface with --set interface=`;
   } catch (error) {
     return probeErrorReason(error as NodeJS.ErrnoException, place);
   } finally {
@@ -153,7 +153,7 @@ function receivesOwnDatagram(sender: Socket, receiver: Socket, { address, port }
 function probeErrorReason(error: NodeJS.ErrnoException, place: string): string {
   const { code } = error;
   if (code === 'EADDRNOTAVAIL' || code === 'ENODEV') return 'no active interface has this address';
-  if (code === 'EADDRINUSE') return `another program uses ${place} exclusively`;
-  if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH') return `it has no route to the group ${place}`;
+  if (code === 'EADDRINUSE') return `another program has exclusive use of ${place}`;
+  if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH') return `there is no route to the group ${place}`;
   return `the group ${place} is not available (${errorReason(error)})`;
 }

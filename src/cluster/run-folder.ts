@@ -66,7 +66,9 @@ export function planRunFolder(): RunFolder {
   } catch (error) {
     // Replaces the system's error, which can mislead: on a read-only file system it says that the folder does not
     // exist.
-    throw new Error(`the temporary folder ${tmpdir()} cannot be written: set TMPDIR to another one`, { cause: error });
+    throw new Error(`cannot write to the temporary folder ${tmpdir()}: set TMPDIR to a writable folder`, {
+      cause: error,
+    });
   }
   assertOwnedByUser(runtimeFolder);
   const mark = randomBytes(3).toString('hex');
@@ -195,7 +197,8 @@ export function wipeDisk(folder: string): void {
 function assertOwnedByUser(runtimeFolder: string): void {
   const stat = lstatSync(runtimeFolder);
   if (!stat.isDirectory()) throw new Error(`${runtimeFolder} must be a folder, not a link: remove it and start again`);
-  if (stat.uid !== userId()) throw new Error(`${runtimeFolder} belongs to another user, so no run can use it`);
+  if (stat.uid !== userId())
+    throw new Error(`${runtimeFolder} belongs to another user, so paxos-tui cannot keep its runs there`);
   if ((stat.mode & 0o077) !== 0) chmodSync(runtimeFolder, 0o700);
 }
 
@@ -305,7 +308,7 @@ export function startRunFolderGuard(options: {
     runFolder: folder.path,
     attachTerminal: false,
     onUnexpectedExit: () =>
-      journal().note('warning', `the guard process has exited: if this program is killed, ${leftoverWarning}`),
+      journal().note('warning', `the cleanup process has exited: if this program is killed, ${leftoverWarning}`),
   });
   teardown.add(() => guard.dismiss());
   teardown.add(makeRunFolder(folder));

@@ -57,7 +57,7 @@ export class WorkerProcess {
     this.#subprocess = startWorker(workerPath);
     const { pid, stdin } = this.#subprocess;
     if (pid === undefined) {
-      throw new Error(`no process could be started for node ${options.node} with ${process.execPath}`);
+      throw new Error(`could not run ${process.execPath} to start node ${options.node}`);
     }
     this.pid = pid;
     guard.addProcess(pid);

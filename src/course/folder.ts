@@ -46,7 +46,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   const stats = statSync(folder, { throwIfNoEntry: false });
   if (stats === undefined) return failureResult(`${folder}: there is no such folder`);
   if (!stats.isDirectory())
-    return failureResult(`${folder}: expected a folder with acceptor.sh and the others, found a file`);
+    return failureResult(`${folder}: expected a folder with scripts such as acceptor.sh, found a file`);
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;
   const found = Object.entries(scriptNamesByGroup).map(([role, candidates]) => {
@@ -94,11 +94,11 @@ const failureResult = (reason: string) => ({ ok: false, reason }) as const;
  * folder with the programs.
  */
 function missingScriptsText(folder: string, missing: readonly string[]): string {
-  const whole = `expected ${formatList(missing)}, found none of these files`;
+  const whole = `cannot find ${formatList(missing)}`;
   const inner = readdirSync(folder, { withFileTypes: true }).find(
     (entry) => entry.isDirectory() && missing.every((name) => isFile(path.join(folder, entry.name, name))),
   );
-  return inner === undefined ? whole : `${whole}; they are in ${path.join(folder, inner.name)}`;
+  return inner === undefined ? whole : `${whole}; try the subfolder ${path.join(folder, inner.name)}`;
 }
 
 const isBrokenSymlink = (file: string): boolean =>
@@ -107,7 +107,7 @@ const isBrokenSymlink = (file: string): boolean =>
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 const windowsLineEndsText =
-  'Windows line endings, which a shell reads as a part of the last word: save the file with \\n line endings';
+  'Windows line endings, which a shell reads as part of the last word: save the file with \\n line endings';
 
 /**
  * Finds configuration files that are not named paxos.conf, such as config.txt. A file counts if it has a line for each

@@ -191,14 +191,14 @@ class CourseSession {
       onEvent: (event) => this.#handleRelayEvent(event),
       onDatagram: (datagram) => this.#handleDatagram(datagram),
       onUnexpectedExit: () =>
-        this.#run.note('warning', 'the relay between the programs exited: they cannot reach one another any more'),
+        this.#run.note('warning', 'the message relay has exited: the programs can no longer reach each other'),
     });
     if (this.#run.isClosed) return null;
-    if (this.#relay === null) return failed('the relay between the programs cannot be started');
+    if (this.#relay === null) return failed('cannot start the relay that passes messages between the programs');
     this.#run.guard.addGroup(this.#relay.pid);
     if (!this.#relay.isMulticastLocal && !this.plan.allowsExternalTraffic) return failed(externalTrafficText);
     if (this.#relay.commandPrefix.length === 0)
-      this.#run.note('info', 'this system allows no separate network: the programs use the network of this machine');
+      this.#run.note('info', "cannot create a separate network: the programs use this machine's network");
     try {
       for (const folder of new Set(this.#programs.nodes.map(({ name }) => this.#folderOf(name)))) {
         copyFolder(this.plan.folder, folder);
@@ -287,10 +287,10 @@ class CourseSession {
     const script = this.plan.conventions.programNameOf(role);
     if (first !== 'late') {
       const how = `${script} ended ${exitText(first)} before it opened a socket for its multicast group`;
-      return { reason: `${name} does not start: ${how}${lastError}`, problem: 'ended' };
+      return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
     const silent = `${name} opened no socket for a multicast group within ${listenTimeoutMs / 1_000} s`;
-    const expected = `expected a socket on the port that CONFIG names for ${role}`;
+    const expected = `it must listen on the port that its config file gives for ${role}`;
     return { reason: `${silent}: ${expected}${lastError}`, problem: 'late' };
   }
 
@@ -303,13 +303,13 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const what = `processes of ${name} without CONFIG in their command line keep running after a SIGTERM`;
+    const what = `SIGTERM missed processes of ${name} that lack the config path in their command line`;
     this.#run.note('warning', `${what}: ${truncateText(first, 80)}${more}`);
   }
 
   async #runClients(): Promise<void> {
     const { clientStartDelayMs, values, timeLimitMs, nemesis, hasLateLearner } = this.plan;
-    this.#run.note('info', `all programs listen: clients begin in ${clientStartDelayMs / 1_000} s`);
+    this.#run.note('info', `all programs are listening; clients begin in ${clientStartDelayMs / 1_000} s`);
     await this.#run.sleepLoadAdjusted(clientStartDelayMs);
     if (nemesis.length > 0) this.#startNemesis();
     this.#clientsWithInput = values.length;
@@ -417,8 +417,8 @@ class CourseSession {
     const learner = this.#nodesOf('learners').find((each) => receivedBy(each) > 0);
     if (learner === undefined) return;
     const messages = formatQuantity(receivedBy(learner), 'message');
-    const received = `${learner.name} received ${messages} and printed nothing yet`;
-    const why = 'perhaps it waits for a value that it missed, or does not flush its output after each line';
+    const received = `${learner.name} received ${messages} but has printed nothing yet`;
+    const why = 'it may be waiting for a value that it missed, or not flushing its output after each line';
     const warning = `${received}: ${why}${learner.program?.bufferedOutputHint() ?? ''}`;
     this.#silence = { learner, warning };
     this.#run.note('warning', warning);
@@ -488,8 +488,8 @@ class CourseSession {
     if (node === undefined) return;
     if (event.type === 'listens') node.onListening();
     if (event.type === 'deaf') {
-      const why = `messages of ${node.name} to other ${node.role} are lost`;
-      this.#run.note('warning', `${why}: the way in which it shares its port needs Perl or Node 22.12`);
+      const why = `messages from ${node.name} to other ${node.role} are lost`;
+      this.#run.note('warning', `${why}: the relay needs Perl or Node 22.12 to share a port with this program`);
     }
     if (event.type === 'overflow') {
       const lost = formatQuantity(event.datagrams, 'datagram');
@@ -523,7 +523,7 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'this copy does not pass through the relay, so it is never lost or late';
+    const limit = 'that copy bypasses the relay, so it is never lost or delayed';
     this.#run.note('info', `${name} sends to all ${role}, and receives a copy itself: ${limit}`);
   }
 
@@ -549,8 +549,8 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  'the datagrams of these programs would leave this machine: the system allows no separate network, and has no\n' +
-  'route for 239.0.0.0/8 on its loopback. Add one (ip route add 239.0.0.0/8 dev lo src 127.0.0.1), or allow it ' +
+  "the programs' datagrams would leave this machine: no separate network can be created, and there is no loopback\n" +
+  'route for 239.0.0.0/8. Add one (ip route add 239.0.0.0/8 dev lo src 127.0.0.1), or let the datagrams leave ' +
   'with --may-leave';
 
 /**

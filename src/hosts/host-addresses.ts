@@ -86,8 +86,8 @@ function interfaceMtu(address: string): number {
  */
 function unknownHostsText(names: readonly string[]): string {
   return (
-    `this host cannot resolve ${names.join(', ')} yet, and tries again until it can: ` +
-    'if that does not help, correct the file or use addresses in it, the same on all hosts'
+    `this host cannot resolve ${names.join(', ')} yet, and keeps trying; ` +
+    'if this persists, correct the config file or use IP addresses in it, the same on all hosts'
   );
 }
 

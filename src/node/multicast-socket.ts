@@ -86,16 +86,16 @@ function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']):
   });
 }
 
-const noInterfaceText = 'no active interface has this address; choose another one, or activate it';
+const noInterfaceText = 'no active interface has this address; choose another interface, or bring this one up';
 const noRouteText = 'the interface has no route to that group';
 
 const errorReasons: { readonly [code: string]: string } = {
-  EADDRINUSE: 'another program uses this port exclusively',
+  EADDRINUSE: 'another program has exclusive use of this port',
   EADDRNOTAVAIL: noInterfaceText,
   ENODEV: noInterfaceText,
-  EACCES: 'this user may not use this port, or not send to this group',
+  EACCES: 'no permission to use this port or to send to this group',
   EPERM: 'the firewall of this machine blocks it',
-  EINVAL: 'this address is not a multicast group that can be joined there',
+  EINVAL: 'this address cannot be joined as a multicast group on this interface',
   ENETUNREACH: noRouteText,
   EHOSTUNREACH: noRouteText,
   ENETDOWN: 'the interface is down',

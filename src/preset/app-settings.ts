@@ -14,6 +14,6 @@ export function appSettings(app: AppName | undefined): readonly string[] {
   if (app !== 'custom') return [`app=${app}`];
   const { commands = [] } = customApp()?.stateMachine ?? {};
   const client = commands.length === 0 ? {} : { lanes: [commands] };
-  const title = 'title=Replicas of a state machine of your own';
+  const title = 'title=Replicas of your own state machine';
   return [title, 'app=custom', 'snapshot-every=4', `clients=${JSON.stringify([client, client])}`];
 }

@@ -211,23 +211,23 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
     const last = ports + count - 1;
     return last <= 65_535
       ? null
-      : { path, text: `expected ${count} ports from here to 65535, found ${ports} to ${last}` };
+      : { path, text: `${count} ports are needed (${ports} to ${last}), but ports end at 65535` };
   }
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
     // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
-    const wish = replicas === count ? 'one a process' : `or ${replicas} for the replicas alone`;
+    const wish = replicas === count ? 'one per process' : `or ${replicas} for just the replicas`;
     return { path, text: `expected ${count} ports, ${wish}, found ${ports.length}` };
   }
   const again = ports.findIndex((port, index) => ports.indexOf(port) < index);
-  return again < 0 ? null : { path: [...path, again], text: `expected a port of its own, found ${ports[again]} again` };
+  return again < 0 ? null : { path: [...path, again], text: `port ${ports[again]} is listed twice` };
 }
 
 /** Checks that the title names every bug, so that a broken version is never run by accident. */
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
   if (untold === undefined) return null;
-  return { path: ['title'], text: `expected the name of each quirk in the title, ${untold} is missing` };
+  return { path: ['title'], text: `the title must name every quirk: add ${untold}` };
 }
 
 // Converts the faults in a preset, and checks the nodes that they name.
@@ -270,11 +270,11 @@ function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout,
     const found = typeof written === 'string' ? written : String(id);
     if (!nodes.includes(id)) return [{ path, text: `expected a node from 0 to ${nodes.length - 1}, found ${found}` }];
     if (typeof written !== 'string' || written === label) return [];
-    return [{ path, text: `expected ${label}, as node ${id} is called here, found ${found}` }];
+    return [{ path, text: `node ${id} is called ${label} in this cluster, not ${found}` }];
   });
   const again = shape.faults.flatMap(({ start }, index): readonly Problem[] =>
     start !== undefined && shape.faults.findIndex((other) => other.start === start) < index
-      ? [{ path: ['faults', index, 'start'], text: 'expected each node to start once' }]
+      ? [{ path: ['faults', index, 'start'], text: 'this node is already started by an earlier entry' }]
       : [],
   );
   return [...strangers, ...again];

@@ -21,13 +21,19 @@ const portShape = wholeNumberShape(1, 65_535);
 
 const bugNameShape = v.picklist(bugNames, ({ input }) => {
   const guess = typeof input === 'string' ? didYouMean(input, bugNames) : '';
-  return `expected a quirk of the gallery, found ${quote(input)}${guess}`;
+  return `expected the name of a broken version from the gallery, found ${quote(input)}${guess}`;
 });
 
 /** The first keys of a preset. */
 export const titleFieldShapes = {
-  title: describe(singleLineShape('a title on one line, to 200 characters'), 'Shown beside the name of the preset.'),
-  teaches: describe(singleLineShape('one line, to 200 characters'), 'What this preset teaches, in one sentence.'),
+  title: describe(
+    singleLineShape('a title on one line, at most 200 characters'),
+    'Shown beside the name of the preset.',
+  ),
+  teaches: describe(
+    singleLineShape('one line of at most 200 characters'),
+    'What this preset teaches, in one sentence.',
+  ),
   lesson: v.optional(
     describe(wholeNumberShape(1, 999), 'Position in the list of presets. Presets without one come last.'),
   ),
@@ -45,7 +51,7 @@ export const udpTransportFieldShapes = {
               [portShape, v.array(portShape, expectedMessage('a list of ports'))],
               expectedMessage('the first port, or a list of ports'),
             ),
-            'The first of consecutive ports, or a list with one for each node and client. Default: free ports.',
+            'The first port of a range, or a list with one port for each node and client. Default: free ports.',
           ),
         ),
       }),
@@ -68,21 +74,21 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a headless run. Keep the one at which you tried timed faults, so that each comes at the same moment.',
+      'Speed of a headless run. Use the speed at which you tried the timed faults, so that they hit the same moments.',
     ),
     'full',
   ),
   seed: v.optional(
     describe(
       wholeNumberShape(0, 4_294_967_295),
-      'Seed for random faults and timers. Default: another one for each run.',
+      'Seed for random faults and timers. Default: a new seed for each run.',
     ),
   ),
   loss: v.optional(ratioShape('Probability that a message is lost, on every link: 0.2 or 20%.'), 0),
   rules: v.optional(
     describe(
       v.array(faultRuleShape(naming), expectedMessage('a list of rules')),
-      'Message faults from the start of the run: loss, delay and others.',
+      'Message faults, such as loss and delay, that apply from the start of the run.',
     ),
     [],
   ),
@@ -106,7 +112,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of quirks')),
-      'Rules of Paxos that all nodes break, by their names in the gallery. The title must contain each name.',
+      'Broken versions of Paxos that all nodes run, named as in the gallery. The title must contain each name.',
     ),
     [],
   ),
@@ -117,7 +123,7 @@ export const traceLevelFieldShape = {
   trace: v.optional(
     describe(
       oneOfShape(traceLevels),
-      'What the trace records: every step, only what decisions depend on, or only counters.',
+      'What the trace records: every step, only the steps that decisions depend on, or only counters.',
     ),
     'steps',
   ),

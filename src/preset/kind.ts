@@ -21,21 +21,21 @@ export function presetKindOf(data: unknown): PresetKindResult {
     return multicastKindOf(replicas, ofLog);
   }
   if (ofDecrees !== undefined && replicas !== undefined) {
-    const text = `expected either replicas or proposers, acceptors and learners, found ${replicas} and ${ofDecrees}`;
+    const text = `cannot mix ${replicas} and ${ofDecrees}: use either replicas, or proposers, acceptors and learners`;
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
-    const text = `this setting needs replicas as nodes, found ${ofDecrees} among the nodes`;
+    const text = `this setting is only for a cluster of replicas, but this cluster has ${ofDecrees}`;
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
 }
 
 function multicastKindOf(replicas: string | undefined, ofLog: string | undefined): PresetKindResult {
-  const wish = 'expected proposers, acceptors and learners where the transport is multicast';
+  const wish = 'the multicast transport needs proposers, acceptors and learners';
   if (replicas !== undefined) return { ok: false, problem: { path: ['nodes'], text: `${wish}, found ${replicas}` } };
   if (ofLog === undefined) return { ok: true, kind: 'broadcast' };
-  return { ok: false, problem: { path: [ofLog], text: 'this setting needs the transport udp' } };
+  return { ok: false, problem: { path: [ofLog], text: 'this setting works only with the udp transport' } };
 }
 
 const objectKeysOf = (value: unknown): readonly string[] =>

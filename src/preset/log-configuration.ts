@@ -42,10 +42,10 @@ const memberCountOf = ({ f, nodes }: LogShape): number => nodes.replicas ?? 2 * 
 
 function problemOfMembers({ f, nodes: { replicas, joiners }, ...shape }: LogShape): Problem | null {
   if (f === undefined && replicas === undefined) {
-    return { path: ['nodes', 'replicas'], text: 'is missing; expected a whole number, or f in its place' };
+    return { path: ['nodes', 'replicas'], text: 'is missing; give the number of replicas, or set f instead' };
   }
   if (f !== undefined && replicas !== undefined && replicas !== 2 * f + 1) {
-    const text = `expected ${2 * f + 1} replicas, as 2f+1 with f = ${f}, or no f, found ${replicas}`;
+    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}: change one of the two, or remove f`;
     return { path: ['nodes', 'replicas'], text };
   }
   const sum = memberCountOf({ f, nodes: { replicas, joiners }, ...shape }) + joiners;
@@ -66,13 +66,13 @@ function problemOfQuorums(shape: LogShape): Problem | null {
     if (quorums[phase] > members) {
       return {
         path: [...path, phase],
-        text: `expected at most ${members}, as many as replicas, found ${quorums[phase]}`,
+        text: `expected at most ${members} (the number of replicas), found ${quorums[phase]}`,
       };
     }
   }
   const { phase1, phase2 } = quorums;
   if (phase1 + phase2 > members) return null;
-  const text = `expected two quorums that always meet: phase1 + phase2 above ${members}, found ${phase1} + ${phase2}`;
+  const text = `the quorums must overlap: expected phase1 + phase2 > ${members}, found ${phase1} + ${phase2}`;
   return { path, text };
 }
 
@@ -86,21 +86,21 @@ const clientCountOf = ({ clients }: LogShape): number => clients.reduce((sum, { 
 export function problemOfClients(shape: LogShape): Problem | null {
   const sum = clientCountOf(shape);
   if (sum > nodesPerRoleMax) {
-    return { path: ['clients'], text: `expected at most ${nodesPerRoleMax} clients, all counted, found ${sum}` };
+    return { path: ['clients'], text: `expected at most ${nodesPerRoleMax} clients in total, found ${sum}` };
   }
   for (const [index, client] of shape.clients.entries()) {
     const path = ['clients', index];
     const { load } = client;
     if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
-      return { path: [...path, 'load', 'reads'], text: `expected whole percents, found ${load.reads}` };
+      return { path: [...path, 'load', 'reads'], text: `expected a whole percentage, found ${load.reads}` };
     }
     const operations = operationCountOf(client);
     if (operations > operationsMax) {
       return { path: [...path, 'lanes'], text: `expected at most ${operationsMax} operations, found ${operations}` };
     }
     if (!hasValidSessionEnd(client)) {
-      const reason = 'a session that has ended executes nothing';
-      const text = `expected ${endSessionCommand} once, at the end of a lane: ${reason}`;
+      const reason = 'nothing runs after a session ends';
+      const text = `expected ${endSessionCommand} only once, at the end of a lane: ${reason}`;
       return { path: [...path, 'lanes'], text };
     }
   }

@@ -32,7 +32,7 @@ export const defaultLogSettings = { window: 32, batchMax: 64, snapshotEvery: 1_0
 const slotMax = 1_000_000_000;
 
 const operationShape = (() => {
-  const message = expectedMessage(`an operation on one line, to ${operationLengthMax} characters`);
+  const message = expectedMessage(`an operation on one line, at most ${operationLengthMax} characters`);
   return v.pipe(
     v.union([v.string(message), v.number(message)], message),
     v.transform(String),
@@ -74,7 +74,7 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lanes, each a list of operations')),
-        'Lists of operations. Each list sends its next operation when the last one ' +
+        'Lists of operations. Within a list, an operation is sent when the previous one ' +
           'is answered. $client stands for the number of the client, from 0.',
       ),
     ),
@@ -87,28 +87,31 @@ const clientShape = v.pipe(
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'Number of times that each lane is repeated. $number counts them from 1.',
+        'Number of times that each lane is repeated. $number stands for the repetition, from 1.',
       ),
     ),
     pause: v.optional(delayShape('Pause before each operation, at full pace: 90ms, or 0ms-200ms for a random one.')),
     load: v.optional(describe(clientLoadShape, 'Random operations, each sent as soon as an earlier one is answered.')),
     after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
   }),
-  v.check(({ lanes, load }) => lanes === undefined || load === undefined, 'expected lanes or load, found both'),
+  v.check(
+    ({ lanes, load }) => lanes === undefined || load === undefined,
+    'a client can have lanes or load, but not both',
+  ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    `expected ${laneKeys.join(', ')} only beside lanes`,
+    `${laneKeys.join(', ')} can only be used with lanes`,
   ),
 );
 
 const quorumSizeShape = (phase: 1 | 2) =>
   describe(
     wholeNumberShape(1, nodesPerRoleMax),
-    `Members that phase ${phase} needs. Both sizes together must be greater than the number of members.`,
+    `Quorum size of phase ${phase}. The two sizes must add up to more than the number of members.`,
   );
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
-const quorumsMessage = expectedMessage('sizes of both quorums such as 4+2, or a mapping with phase1, phase2');
+const quorumsMessage = expectedMessage('two quorum sizes such as 4+2, or a mapping with phase1, phase2');
 
 /** The shape of the quorum sizes in a membership command, such as `4+2`. */
 const quorumsTextShape = v.pipe(
@@ -171,13 +174,13 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are members from the start. They have the lowest ids, then joiners, then clients.',
+            'Number of replicas that are members from the start. They get the first ids; joiners and clients follow.',
           ),
         ),
         joiners: v.optional(
           describe(
             wholeNumberShape(0, replicasMax),
-            'Number of replicas that join later. They vote once the log makes them members.',
+            'Number of replicas that join later. They vote once a membership change has added them.',
           ),
           0,
         ),
@@ -193,7 +196,7 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Clients, one process each. A client without lanes and load sends what you type.',
+      'Clients, one process each. A client with neither lanes nor load sends what you type.',
     ),
     [],
   ),

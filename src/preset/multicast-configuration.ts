@@ -61,12 +61,12 @@ const clientCountOf = ({ clients }: MulticastShape): number => clients.reduce((s
 export function problemOfMulticast(shape: MulticastShape): Problem | null {
   const clients = clientCountOf(shape);
   if (clients >= idsPerGroup) {
-    return { path: ['clients'], text: `expected at most ${idsPerGroup - 1} clients, all counted, found ${clients}` };
+    return { path: ['clients'], text: `expected at most ${idsPerGroup - 1} clients in total, found ${clients}` };
   }
   const { acceptors } = shape.nodes;
   const most = acceptorsMaxOf(shape);
   if (acceptors > most) {
-    const text = `expected at least ${acceptors}, as many acceptors as run, found ${most}`;
+    const text = `expected at least ${acceptors} (the number of acceptors), found ${most}`;
     return { path: ['broadcast', 'acceptors-max'], text };
   }
   return null;

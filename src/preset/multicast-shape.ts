@@ -14,7 +14,7 @@ const valuesMax = 1_000_000;
 
 /** The shape of a value. A number becomes the text that the user wrote. */
 const valueShape = (() => {
-  const message = expectedMessage(`a value on one line, to ${operationLengthMax} bytes`);
+  const message = expectedMessage(`a value on one line, at most ${operationLengthMax} bytes`);
   return v.pipe(
     v.union([v.string(message), v.number(message)], message),
     v.transform((written) => bytesOfText(String(written))),
@@ -36,8 +36,8 @@ const clientShape = sectionShape({
         [valueCountShape, v.array(valueShape, expectedMessage('a list of values'))],
         expectedMessage(`a whole number from 0 to ${valuesMax}, or a list of values`),
       ),
-      'What the client submits: a count of random numbers from 0 to 32767, or ' +
-        'a list of lines. Default: the count in `values` of the preset.',
+      'Either how many random numbers (0 to 32767) the client submits, or ' +
+        'a list of lines to submit. Default: the top-level `values`.',
     ),
   ),
   after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
@@ -93,7 +93,7 @@ const transportShape = sectionShape({
   groups: v.optional(
     describe(
       groupAddressesShape,
-      'Groups and ports. Default: other ones for each run, so that runs do not disturb each other.',
+      'Groups and ports. Default: different for each run, so that runs do not disturb each other.',
     ),
   ),
 });
@@ -110,7 +110,7 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Maximum number of acceptors. A quorum is more than half of this number, however many are running.',
+      'Maximum number of acceptors. A quorum is more than half of this number, even if fewer are running.',
     ),
   ),
 });

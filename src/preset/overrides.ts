@@ -11,7 +11,7 @@ type Override = { readonly text: string; readonly path: DataPath; readonly value
 export function applyOverrides(source: UncheckedPreset, texts: readonly string[]): UncheckedPresetResult {
   const kind = presetKindOf(source.data);
   if (texts.some((text) => text.startsWith('app=')) && kind.ok && kind.kind !== 'log')
-    return { ok: false, reason: 'app: only the replicas of a log have one; take a preset such as replicas' };
+    return { ok: false, reason: 'app: only a replicated log runs an app; use a preset such as "replicas"' };
   const overrides: Override[] = [];
   let data: unknown = structuredClone(source.data);
   for (const text of texts) {
@@ -42,7 +42,7 @@ function parseOverride(text: string): Override | string {
   const written = text.slice(equals + 1).trim();
   if (path.at(-1) === 'value') return { text, path, value: written === 'null' ? null : written };
   const document = parsePlainYaml(written);
-  if (document === null || document.errors.length > 0) return 'expected a value in YAML after the =';
+  if (document === null || document.errors.length > 0) return 'the value after the = is not valid YAML';
   return { text, path, value: document.toJS() };
 }
 

@@ -39,7 +39,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
 ) {
   const text = v.pipe(
     v.string(),
-    v.description(`${about} Written as after ":" in the dashboard: ${example}`),
+    v.description(`${about} Same syntax as in the dashboard's ":" commands: ${example}`),
     v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as ${example}`)),
     v.transform(parse),
     shape,
@@ -67,7 +67,7 @@ function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: 
     v.array(v.array(nodeShape('A node of this group.'), expectedMessage('a list of nodes')), message),
     v.description(about),
     v.minLength(2, message),
-    v.check((lists) => new Set(lists.flat()).size === lists.flat().length, 'expected each node in one group only'),
+    v.check((lists) => new Set(lists.flat()).size === lists.flat().length, 'a node can be in only one group'),
   );
 }
 
@@ -81,7 +81,7 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
   return v.pipe(
     v.picklist(known, ({ input }) => {
       const guess = typeof input === 'string' ? didYouMean(input, names) : '';
-      return `expected a type of message, found ${quote(input)}${guess || ` (known: ${names.join(', ')})`}`;
+      return `expected a message type, found ${quote(input)}${guess || ` (known: ${names.join(', ')})`}`;
     }),
     v.description(about),
     v.transform((name) => parseMessageType(name, protocol) ?? currentMessageType(name)),
@@ -110,7 +110,7 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     loss: v.optional(ratioShape('Probability that a message is lost: 0.2 or 20%.'), 0),
     duplicate: v.optional(ratioShape('Probability that a message arrives twice: 0.2 or 20%.'), 0),
     delay: v.optional(delayShape('Delay of each message at full pace: 90ms, or 80ms-120ms for a random one.'), '0ms'),
-    reorder: v.optional(ratioShape('Probability that later messages of the same link overtake a message.'), 0),
+    reorder: v.optional(ratioShape('Probability that a message is overtaken by later messages on the same link.'), 0),
     burst: v.optional(
       describe(lossBurstShape, 'Messages are lost in bursts, on each link separately (Gilbert-Elliott model).'),
     ),
@@ -142,11 +142,14 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'Before the answer is on disk; when half of it is on disk; when all of it is on disk, but ' +
+      'When the node crashes: before its answer is on disk; with half of it on disk; with all of it on disk but ' +
         'not sent; or before the node sends a message of this type.',
     ),
     on: messageTypeShape(protocol, 'Type of the message at which the node crashes.'),
-    nth: v.optional(describe(wholeNumberShape(1, 1_000_000), 'Which of these messages: 1 is the first.'), 1),
+    nth: v.optional(
+      describe(wholeNumberShape(1, 1_000_000), 'The node crashes at the nth message of this type: 1 is the first.'),
+      1,
+    ),
   });
 
 export const partitionGroupsOf = (partition: readonly (readonly number[])[] | undefined): FaultSettings['groups'] =>
@@ -233,7 +236,7 @@ const trueShape = (text: string) => describe(v.literal(true, expectedMessage('tr
 
 const faultFieldShapes = (naming: NodeNaming) => ({
   at: durationShape('Time of the fault at full pace, measured from the moment when all nodes are ready.'),
-  start: v.optional(naming.nodeShape('Starts this node, which does not run before.')),
+  start: v.optional(naming.nodeShape('Starts this node. It stays down until then.')),
   stop: v.optional(naming.nodeShape('Stops this node gracefully.')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
   restart: v.optional(naming.nodeShape('Restarts this node.')),
@@ -246,7 +249,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   pause: v.optional(naming.nodeShape('Pauses this node (SIGSTOP).')),
   resume: v.optional(naming.nodeShape('Resumes this node (SIGCONT).')),
   loss: v.optional(
-    ratioShape('Probability that a message is lost, on every link or on those of `node`. 0 ends the loss.'),
+    ratioShape('Probability that a message is lost, on all links or only on the links of `node`. 0 ends the loss.'),
   ),
   node: v.optional(naming.nodeShape('With loss: affects only messages from and to this node.')),
   partition: v.optional(partitionShape(naming, 'Messages between these groups of nodes are lost.')),
@@ -258,7 +261,9 @@ const faultFieldShapes = (naming: NodeNaming) => ({
     naming.nodeShape('The disk of this node reports writes as durable, but loses them when the process ends.'),
   ),
   honest: v.optional(
-    naming.nodeShape('The disk of this node stops lying, and writes everything that it had only reported.'),
+    naming.nodeShape(
+      'The disk of this node stops lying, and stores the writes that it had falsely reported as durable.',
+    ),
   ),
 });
 
@@ -298,15 +303,15 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     sectionShape(faultFieldShapes(naming)),
     v.check(
       (fault) => nodeActionNames.filter((name) => fault[name] !== undefined).length === 1,
-      `expected exactly one of ${nodeActionNames.join(', ')} beside at`,
+      `a fault needs exactly one action: ${nodeActionNames.join(', ')}`,
     ),
-    v.check((fault) => fault.wipe === undefined || fault.restart !== undefined, 'expected wipe only beside restart'),
-    v.check((fault) => fault.node === undefined || fault.loss !== undefined, 'expected node only beside loss'),
+    v.check((fault) => fault.wipe === undefined || fault.restart !== undefined, 'wipe can only be used with restart'),
+    v.check((fault) => fault.node === undefined || fault.loss !== undefined, 'node can only be used with loss'),
   );
 
 export function timedEventOf(fault: PlannedFault): TimedEvent {
   const [action] = nodeActionNames.flatMap((name) => buildNodeAction(name, fault) ?? []);
-  if (action === undefined) throw new Error('a fault without an action passed its shape');
+  if (action === undefined) throw new Error('a fault without an action passed validation');
   return { atMs: fault.at, action };
 }
 

@@ -21,7 +21,7 @@ const shownMistakesMax = 12;
 /** Joins sentences, each on its own line. */
 export function joinSentences(sentences: readonly string[]): string {
   const rest = sentences.length - shownMistakesMax;
-  const shown = rest <= 1 ? sentences : [...sentences.slice(0, shownMistakesMax), `and ${rest} more like these`];
+  const shown = rest <= 1 ? sentences : [...sentences.slice(0, shownMistakesMax), `and ${rest} more errors`];
   return shown.join('\n');
 }
 

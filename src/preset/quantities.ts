@@ -52,7 +52,7 @@ export function delayShape(about: string) {
       const maxMs = parseDuration(most ?? least ?? '');
       return minMs === null || maxMs === null || minMs > maxMs ? null : { minMs, maxMs };
     }),
-    v.check((range) => range !== null, 'expected a delay of at most an hour, the shorter bound first'),
+    v.check((range) => range !== null, 'expected a delay of at most an hour, with the minimum first'),
     v.transform((range) => range ?? { minMs: 0, maxMs: 0 }),
   );
 }
@@ -99,7 +99,7 @@ export function singleLineShape(what: string) {
 
 /** The shape of a client's value. A number becomes the text that the user wrote. */
 export function clientValueShape() {
-  const message = expectedMessage('a value of 1 to 1000 characters, or null for a client that waits for one');
+  const message = expectedMessage('a value of 1 to 1000 characters, or null to type the value during the run');
   return v.nullable(
     v.pipe(
       v.union([v.string(message), v.number(message), v.boolean(message)], message),

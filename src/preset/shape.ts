@@ -28,7 +28,7 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first: 0 is the first one. After the last one, counting starts again.',
+      'The proposer that this client asks first, counted from 0. Numbers past the last proposer wrap around.',
     ),
     0,
   ),

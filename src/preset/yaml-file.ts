@@ -45,7 +45,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   const lineCounter = new LineCounter();
   const lineAt = (offset: number) => lineCounter.linePos(offset).line;
   const document = parsePlainYaml(text, lineCounter);
-  if (document === null) return { ok: false, reason: `${file}: expected at most ${nestingMax} levels, found more` };
+  if (document === null) return { ok: false, reason: `${file}: nested more than ${nestingMax} levels deep` };
   const refuse = (offset: number, what: string): UncheckedPresetResult => ({
     ok: false,
     reason: `${file}:${lineAt(offset)}: ${what}`,
@@ -57,7 +57,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     return refuse(mistake.pos[0], `expected YAML, but: ${pastedTextHint(line) ?? firstLine(mistake.message)}`);
   }
   const twin = duplicateKeyIn(document);
-  if (twin !== null) return refuse(offsetOf(twin), `expected each key once, found ${quote(twin.value)} again`);
+  if (twin !== null) return refuse(offsetOf(twin), `duplicate key ${quote(twin.value)}`);
   const aliases: Alias[] = [];
   const halves: Scalar[] = [];
   visit(document, {
@@ -69,9 +69,9 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     },
   });
   const [half] = halves;
-  if (half !== undefined) return refuse(offsetOf(half), 'expected text, found half of a surrogate pair');
+  if (half !== undefined) return refuse(offsetOf(half), 'the text is not valid Unicode (half of a surrogate pair)');
   const [alias] = aliases;
-  if (alias !== undefined) return refuse(offsetOf(alias), `expected plain data, found the alias *${alias.source}`);
+  if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);
 
   if (document.contents === null) return { ok: false, reason: `${file}: is empty` };
   keepClientValuesAsText(document.contents);
@@ -145,9 +145,9 @@ function offsetOf(node: unknown): number {
 
 /** Returns a hint about characters that are often copied from a web page by accident, or null. */
 function pastedTextHint(line: string): string | null {
-  if (line.startsWith('```')) return 'the line belongs to the page that this was copied from: remove it';
+  if (line.startsWith('```')) return 'the line is a Markdown code fence, not part of the preset: remove it';
   return line.includes('\u00a0')
-    ? 'the line has a no-break space, as copied from a page: replace it with a normal space'
+    ? 'the line has a no-break space, probably from a web page: replace it with a normal space'
     : null;
 }
 

@@ -96,7 +96,9 @@ function writeHeaderStart(writer: ByteWriter, header: Omit<DatagramHeader, 'type
 function writeDatagramBody(writer: ByteWriter, message: Message): void {
   writeMessage(writer, message);
   if (writer.length > datagramBytesMax) {
-    throw new RangeError(`a ${message.type} of ${writer.length} bytes, a datagram carries ${datagramBytesMax} at most`);
+    throw new RangeError(
+      `the ${message.type} message has ${writer.length} bytes, but a datagram holds only ${datagramBytesMax}`,
+    );
   }
 }
 

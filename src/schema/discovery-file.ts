@@ -79,7 +79,8 @@ export function prepareDiscoveryFolder(): void {
     mkdirSync(each, { recursive: true, mode: 0o700 });
     const stat = lstatSync(each);
     if (!stat.isDirectory()) throw new Error(`${each} must be a folder and not a link: remove it and start again`);
-    if (stat.uid !== userId()) throw new Error(`${each} belongs to another user, so no address can be left there`);
+    if (stat.uid !== userId())
+      throw new Error(`${each} belongs to another user, so the dashboard cannot store its address there`);
     if ((stat.mode & 0o077) !== 0) chmodSync(each, 0o700);
   }
 }
@@ -104,7 +105,9 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
     const problem = permissionProblem(folder, true) ?? permissionProblem(path, false);
     if (problem !== null) return problem;
     const meeting: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    return isDiscoveryRecord(meeting) ? meeting : `${path} is no address of a hub; remove it, and start attach again`;
+    return isDiscoveryRecord(meeting)
+      ? meeting
+      : `${path} does not contain a dashboard's address; remove it and run attach again`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : `${path} cannot be read: ${errorReason(error)}`;
@@ -115,10 +118,10 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   const stat = lstatSync(path);
   const kind = isFolder ? 'folder' : 'file';
   if (isFolder ? !stat.isDirectory() : !stat.isFile()) return `${path} must be a ${kind} and not a link; remove it`;
-  if (stat.uid !== userId()) return `${path} belongs to another user, so it is left aside`;
+  if (stat.uid !== userId()) return `${path} belongs to another user, so it is ignored`;
   if ((stat.mode & 0o077) === 0) return null;
   const mode = (stat.mode & 0o777).toString(8);
-  return `${path} is open to other users (mode ${mode}), so it is left aside; remove it, and start attach again`;
+  return `${path} is accessible to other users (mode ${mode}), so it is ignored; remove it and run attach again`;
 }
 
 function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {

@@ -67,7 +67,7 @@ export class LineFile {
     if (file !== null && problem !== null) ftruncateSync(file, this.#wholeLinesEnd);
     if (file !== null) closeSync(file);
     if (problem === null) return null;
-    if (this.#wholeLinesEnd > 0) return `${this.path} holds the beginning alone: ${problem}`;
+    if (this.#wholeLinesEnd > 0) return `${this.path} was only partly saved: ${problem}`;
     if (file !== null) rmSync(this.path, { force: true });
     return `${this.path} was not saved: ${problem}`;
   }
@@ -76,10 +76,10 @@ export class LineFile {
 /** Returns the reason of an error in words that tell the user what to do. */
 export function writeErrorReason(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'EEXIST') return 'there is such a file already; choose another name';
-  if (code === 'EACCES') return 'this user may not write there';
+  if (code === 'EEXIST') return 'the file already exists; choose another name';
+  if (code === 'EACCES') return 'you have no write permission';
   if (code === 'ENOSPC') return 'the disk is full';
-  if (code === 'EDQUOT') return 'no more room is allowed to this user';
-  if (code === 'EFBIG') return 'files may not grow any more here (ulimit -f)';
+  if (code === 'EDQUOT') return 'the disk quota is exceeded';
+  if (code === 'EFBIG') return 'the file size limit is reached (ulimit -f)';
   return errorReason(error);
 }

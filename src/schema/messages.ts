@@ -131,8 +131,9 @@ export const messageTypeOf = (code: number): DatagramMessage['type'] | null => c
 
 /** Writes the code and the fields of a message. Throws a RangeError if the message could not be read back. */
 export function writeMessage(writer: ByteWriter, message: Message): void {
-  if (message.type === 'json') throw new Error('what hosted programs say is never a datagram');
-  if (isPartOutOfRange(message)) throw new RangeError(`part ${message.part} of ${message.parts}, counted from 0`);
+  if (message.type === 'json') throw new Error('a message of a hosted program cannot be encoded as a datagram');
+  if (isPartOutOfRange(message))
+    throw new RangeError(`part ${message.part} of ${message.parts} is out of range (parts count from 0)`);
   const layout = codec.layoutOf(message);
   writeUint8(writer, layout.code);
   layout.write(writer, message);

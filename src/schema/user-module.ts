@@ -12,7 +12,9 @@ export function loadUserModule(file: string): unknown {
   const path = resolve(file);
   if (!existsSync(path)) throw new Error('there is no such file');
   if (/\.[cm]?ts$/.test(path) && !('typescript' in process.features && process.features.typescript))
-    throw new Error(`Node ${process.versions.node} runs no TypeScript; use Node 22.18 or later, or compile it`);
+    throw new Error(
+      `Node ${process.versions.node} cannot run TypeScript; use Node 22.18 or later, or compile the file`,
+    );
   try {
     const exported: unknown = createRequire(path)(path);
     return (exported as { readonly default?: unknown }).default ?? exported;

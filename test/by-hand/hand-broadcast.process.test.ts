@@ -116,7 +116,7 @@ test('all roles are found, one more than the file names too, and what a client i
   });
   expect(await session.request({ type: 'kill', node: nodeInGroup('acceptors', 1) })).toEqual({
     ok: false,
-    reason: 'a1 was started by hand: end it in its own terminal',
+    reason: 'a1 was started by hand: stop it in its own terminal',
   });
   expect(await session.request({ type: 'kill', node: nodeId(19) })).toMatchObject({ ok: false });
   expect(await session.request({ type: 'loss', node: extra, lossRatio: 1 })).toEqual({ ok: true });

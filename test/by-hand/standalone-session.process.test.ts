@@ -150,12 +150,12 @@ test('clients are asked, faults hold, and the watched node goes on without its w
 });
 
 test.each<[SessionRequest, string]>([
-  [{ type: 'kill', node: r0 }, 'r0 does not report to this dashboard now'],
+  [{ type: 'kill', node: r0 }, 'r0 is not connected to this dashboard'],
   [{ type: 'restart', node: r0, wipe: true }, 'r0 was started by hand: start it again in its own terminal'],
   [{ type: 'pause', node: r0 }, 'r0 was started by hand: pause and resume it in its own terminal'],
   [
     { type: 'disk-lies', node: r0, lies: true },
-    'r0 was started by hand: faults of its process or disk cannot be set here',
+    'r0 was started by hand: this dashboard cannot inject process or disk faults into it',
   ],
   [{ type: 'kill', node: nodeId(7) }, 'there is no node 7 in this cluster'],
   [{ type: 'loss', node: nodeId(7), lossRatio: 1 }, 'there is no node 7 in this cluster'],
@@ -177,7 +177,7 @@ test('a replica ends where it runs, as it is asked to; a client is left to whoev
   const its = found.kind === 'process' ? found.subject : r0;
   expect(await session.request({ type: 'kill', node: its })).toMatchObject({
     ok: false,
-    reason: expect.stringMatching(/ was started by hand: end it in its own terminal$/),
+    reason: expect.stringMatching(/ was started by hand: stop it in its own terminal$/),
   });
   const message = { from: its, incarnation: 1, step: 0, part: 0 };
   expect(await session.request({ type: 'held', node: r0, message, how: 'deliver' })).toEqual({

@@ -197,8 +197,8 @@ describe('what others could have read or made is not trusted', () => {
     const one = replica(0);
     await one.waitFor(/^waiting for replicas 1 and 2$/m);
     expect(one.stderr()).toBe(
-      `paxos-tui: ${path.join(meetings, file)} is open to other users (mode 644), so it is left aside; ` +
-        'remove it, and start attach again\n',
+      `paxos-tui: ${path.join(meetings, file)} is accessible to other users (mode 644), so it is ignored; ` +
+        'remove it and run attach again\n',
     );
     expect(watcher.stdout()).not.toMatch(/"found"/);
   });
@@ -209,7 +209,7 @@ describe('what others could have read or made is not trusted', () => {
     const watcher = attach('--json');
     expect(await watcher.exit).toMatchObject({ code: 2 });
     expect(watcher.stderr()).toBe(
-      `paxos-tui: this cluster cannot be watched: ${meetings} must be a folder ` +
+      `paxos-tui: cannot attach to this cluster: ${meetings} must be a folder ` +
         `and not a link: remove it and start again\n`,
     );
   });
@@ -237,7 +237,7 @@ describe('what a key cannot be had for is said in one sentence', () => {
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr:
-        `paxos-tui: this cluster cannot be watched: TCP port ${port} is not available: it is in use; ` +
+        `paxos-tui: cannot attach to this cluster: TCP port ${port} is not available: it is in use; ` +
         'choose another one with --port\n',
     });
     expect(readdirSync(meetings)).toEqual([]);

@@ -125,7 +125,7 @@ test.each<readonly [words: string, sentence: string]>([
   [`replica --id 3 --config ${replicas}`, `--id 3: ${replicas} lists only replicas 0 to 2`],
   [
     `replica --id 0 --config ${replicas} --f 2`,
-    `${replicas}:3: expected 5 lines, one a replica: 2f+1 with f = 2, found 3 lines; that is f = 1`,
+    `${replicas}:3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines, which fits f = 1`,
   ],
   [
     `replica --replica_id 0 --config_path ${replicas} --msg_loss 101`,
@@ -152,11 +152,8 @@ test.each<readonly [words: string, part: string]>([
   ['host --headless', 'missing --bin: give the program to run as a node; see paxos-tui host --help'],
   ['host --headless --bin true --nemesis rain', 'expected partition, kill, pause, or a comma-separated list'],
   ['host --headless --course ./nothing-here', './nothing-here: there is no such folder'],
-  ['host --headless --course src', 'src: expected client.sh, proposer.sh, acceptor.sh and learner.sh, found none'],
-  [
-    'host --headless --course test/hosted/fixtures',
-    'found none of these files; they are in test/hosted/fixtures/course',
-  ],
+  ['host --headless --course src', 'src: cannot find client.sh, proposer.sh, acceptor.sh and learner.sh'],
+  ['host --headless --course test/hosted/fixtures', 'learner.sh; try the subfolder test/hosted/fixtures/course'],
   ['host --headless --course course --config biome.json', 'biome.json: expected a line for each role'],
   ['host --headless --course course -w echo', '--workload works only with --bin'],
   ['host --headless --bin true --values 3', '--values works only with --course'],

@@ -10,8 +10,8 @@ import { mainPath, run, start } from './program.js';
 const blocks = 16;
 
 test.each([
-  ['a simulation', 'sim run2', /^paxos-tui: (.*kept\.ndjson) holds the beginning alone: files may not grow any more/m],
-  ['a live run', 'run2 --headless', /^paxos-tui: the recording ends before the run: files may not grow any more/m],
+  ['a simulation', 'sim run2', /^paxos-tui: (.*kept\.ndjson) was only partly saved: the file size limit is reached/m],
+  ['a live run', 'run2 --headless', /^paxos-tui: the recording is incomplete: the file size limit is reached/m],
 ])('%s', async (_, words, sentence) => {
   const command = `'${process.execPath}' '${mainPath}' ${words} --record kept.ndjson`;
   const shell = `ulimit -f ${blocks}; cd "$TMPDIR"; pwd; exec ${command}`;

@@ -110,7 +110,7 @@ describe('a preset with a quirk', () => {
     const silent = file('silent.yaml', preset('Plain Paxos', 'skips-prepare'));
     const { code, stderr } = await runHere(silent, '--headless');
     expect(code).toBe(2);
-    expect(stderr).toContain('title: expected the name of each quirk in the title, skips-prepare is missing');
+    expect(stderr).toContain('title: the title must name every quirk: add skips-prepare');
   });
 
   test('is refused for a quirk that is not in the gallery, with the nearest one', async () => {

@@ -104,7 +104,7 @@ test.skipIf(bridge === null).each(counts)(
     );
     await replicas[2]?.waitFor(/was refused: other key; start all replicas and clients with the same --key/);
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
-    await stranger.waitFor(/ uses another key: start all nodes and dashboards with the same --key/);
+    await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);
     expect(stranger.stdout()).not.toContain('now reports to the dashboard');
     expect(watcher.stdout()).not.toMatch(/VIOLATED/);
   },
@@ -156,26 +156,27 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; the file does not name this host; ' +
+      'paxos-tui: replica 0 is already running on one; the config file does not list this host; ' +
         'to run replica 0 here, first stop it on one\n',
     );
-    expect(await refused(0, 1)).toMatch(/ it is in use; this host is two, so expected --id 1, found 0\n$/);
+    expect(await refused(0, 1)).toMatch(/ it is in use; this host is two, so use --id 1 instead of --id 0\n$/);
 
     // Replica 0 is down while another host takes its number, and comes back.
     replicas[0]?.kill('SIGKILL');
     await replicas[0]?.exit;
     const stray = replica(0, 3);
-    await stray.waitFor(/at all addresses of this host \(10\.77\.0\.4\), since one is another host;/);
+    await stray.waitFor(/on all addresses of this host \(10\.77\.0\.4\), since one is another host;/);
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
-    const twice = /replica 0 runs more than once, on 10\.77\.0\.1:10000 and 10\.77\.0\.4:10000: stop all but one/;
+    const twice =
+      /replica 0 is running in several places \(10\.77\.0\.1:10000 and 10\.77\.0\.4:10000\): stop all but one/;
     await expect.poll(() => replicas.some((each) => twice.test(each.stderr())), { timeout: 60_000 }).toBe(true);
   },
 );
 
 test.each([
   ['', 0o600, 'found an empty file'],
-  ['5a'.repeat(20), 0o600, 'found only the first 40: copy the file again'],
+  ['5a'.repeat(20), 0o600, 'found only 40 digits: copy the file again'],
   ['r0 10000', 0o600, 'found other text'],
   ['5a'.repeat(32), 0o640, 'other users can read this file; run chmod 600 KEY'],
 ])('a key file that is none, or no secret, is refused: %j', async (text, mode, sentence) => {

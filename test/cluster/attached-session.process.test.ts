@@ -31,7 +31,7 @@ describe('an attached session', () => {
     await attached.request({ type: 'kill', node: nodeId(1) });
     await Promise.all([own, first, second].map((seen) => seen.until(processEvent(1, 'exited'))));
     await cluster.close();
-    expect(await attached.ended).toBe('the cluster has ended, or its dashboard is gone');
+    expect(await attached.ended).toBe('the cluster has ended, or its dashboard has exited');
     expect(own.records.at(-1)).toMatchObject({ kind: 'end' });
     expect(first.records).toEqual(own.records);
     expect(second.records).toEqual(own.records);
@@ -62,7 +62,7 @@ describe('an attached session', () => {
 describe('an address that cannot be attached to', () => {
   test.each([
     ['run2', '"run2" is not an address: expected ws://127.0.0.1:PORT/?view=TOKEN'],
-    ['http://127.0.0.1:80/', 'an address begins with ws://, got "http://127.0.0.1:80/"'],
+    ['http://127.0.0.1:80/', 'the address must begin with ws://, got "http://127.0.0.1:80/"'],
     ['ws://127.0.0.1:1/?view=x', 'no cluster listens at 127.0.0.1:1'],
   ])('%s', async (url, reason) => {
     expect(await attachSession(url)).toEqual({ ok: false, reason });
@@ -109,7 +109,7 @@ describe('a cluster that does not answer yet', () => {
     const attaching = attachSession(url);
     await connected;
     vi.advanceTimersByTime(60_000);
-    expect(await attaching).toMatchObject({ ok: false, reason: expect.stringContaining('does not answer') });
+    expect(await attaching).toMatchObject({ ok: false, reason: expect.stringContaining('does not respond') });
     sockets.close();
   });
 });

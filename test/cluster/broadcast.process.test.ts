@@ -91,6 +91,6 @@ test('the kernel takes over the loss on all links, and no other fault', async ()
   expect(planPacketLoss(await presetNamed('multicast'))).toMatchObject({ ok: true, dropRules: [] });
   expect(planPacketLoss(await presetNamed('run'))).toEqual({
     ok: false,
-    reason: '--netem needs an atomic broadcast over multicast, but run is something else',
+    reason: '--netem works only with an atomic broadcast over multicast, and run is not one',
   });
 });

@@ -215,7 +215,7 @@ describe('what viewers see', () => {
       journal.note('info', megabyte);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    const told = await untilNote(hub.viewUrl, /too slowly/);
+    const told = await untilNote(hub.viewUrl, /could not keep up/);
     expect(told).toBe(true);
     deaf.resume();
     await gone;

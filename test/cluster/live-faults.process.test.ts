@@ -150,7 +150,9 @@ test('a torn write is cut off at the restart, and the acceptor promises again', 
   await ask({ type: 'stop', node: at(2) });
   const end = await seen.until(processEvent(2, 'exited', 2));
   expect(end).toMatchObject({
-    event: { stderrTail: expect.stringMatching(/were an incomplete write and are removed$/) },
+    event: {
+      stderrTail: expect.stringMatching(/removed an incomplete write \(the last \d+ bytes, from offset \d+\)$/),
+    },
   });
   expect(verdictOf(seen).state).toBe('holds');
 });

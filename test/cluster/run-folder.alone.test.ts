@@ -75,7 +75,7 @@ test('a temporary folder that cannot be written is named, with what to do', () =
   const file = join(temporary, 'file');
   writeFileSync(file, '');
   vi.stubEnv('TMPDIR', file);
-  expect(planRunFolder).toThrow(`the temporary folder ${file} cannot be written: set TMPDIR to another one`);
+  expect(planRunFolder).toThrow(`cannot write to the temporary folder ${file}: set TMPDIR to a writable folder`);
 });
 
 test('a runtime folder that is a link is refused', () => {

@@ -97,7 +97,7 @@ describe.concurrent('wrong programs are told what they do', () => {
       1,
       /needs-quorum: l\d learned "\d+", which was submitted while only 1 acceptor ran/,
     ],
-    ['ends', [], 3, /a\d does not start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
+    ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
     ['deaf', [], 3, /a\d opened no socket for a multicast group within \d+ s/],
   ] as const;
   test.each(programs.filter(isForEachRun))('%s %j', async (way, rest, expected, sentence) => {
@@ -108,7 +108,7 @@ describe.concurrent('wrong programs are told what they do', () => {
 
   test('output that is never flushed is told while the run goes on', async () => {
     const program = start([...wordsFor(folderOf('hoards')), '--time-limit', '500']);
-    await program.waitFor(/l\d received \d+ messages and printed nothing yet: perhaps it waits for a value/);
+    await program.waitFor(/l\d received \d+ messages but has printed nothing yet: it may be waiting for a value/);
     program.kill('SIGINT');
     await program.exit;
     await program.nothingLeft();
@@ -118,10 +118,10 @@ describe.concurrent('wrong programs are told what they do', () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
-    const [warning] = await program.waitFor(/l\d received \d+ messages and printed nothing yet.*/);
+    const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
     expect(warning).not.toContain('PYTHON');
     writeFileSync(flushFile, '');
-    await program.waitFor(/no longer true: l\d received \d+ messages and printed nothing yet/);
+    await program.waitFor(/no longer true: l\d received \d+ messages but has printed nothing yet/);
     expect((await program.exit).code).toBe(0);
   });
 });
@@ -139,7 +139,7 @@ describe.concurrent('nothing is left of programs that start others', () => {
   test.each(['SIGINT', 'SIGKILL'] as const)('after %s', async (signal) => {
     const words = ['--log-level', 'info', '--course', folderOf('leaves'), '--settle', '60'];
     const program = start(['host', '--headless', ...words]);
-    await program.waitFor(/all programs listen/);
+    await program.waitFor(/all programs are listening/);
     // Seven programs, each with another, the relay and the guard.
     expect(program.left().length).toBeGreaterThanOrEqual(16);
     program.kill(signal);

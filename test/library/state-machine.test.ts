@@ -47,7 +47,7 @@ test('one that reads the clock is caught by its results, or by its state', () =>
 });
 
 test('single decrees have no app', () => {
-  expect(() => simulate({ preset: 'run2', app: counter })).toThrow('app: only the replicas of a log have one');
+  expect(() => simulate({ preset: 'run2', app: counter })).toThrow('app: only a replicated log runs an app');
 });
 
 test.each([

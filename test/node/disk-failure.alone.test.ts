@@ -103,7 +103,7 @@ test('a failed sync ends the process: nothing is called durable, and nothing is 
   const { failures, durable } = append('sync');
   expect(failures).toEqual([expect.objectContaining({ code: 4 })]);
   expect(failures[0]?.message).toBe(
-    `${join(folder, 'paxos.log')}: batch 0 cannot be made durable: no space left on device`,
+    `${join(folder, 'paxos.log')}: batch 0 cannot be synced to disk: no space left on device`,
   );
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(1);
@@ -155,7 +155,7 @@ describe('while syncs are quick', () => {
   test('a sync that fails in place ends the process as well', () => {
     const { failures, durable } = append('sync', { batches: 2 });
     expect(failures.map(({ message }) => message)).toEqual([
-      `${join(folder, 'paxos.log')}: batch 1 cannot be made durable: no space left on device`,
+      `${join(folder, 'paxos.log')}: batch 1 cannot be synced to disk: no space left on device`,
     ]);
     expect(durable).toHaveBeenCalledTimes(1);
     expect(kernel).toMatchObject({ syncs: 1, syncsInPlace: 1 });
@@ -181,6 +181,6 @@ test('a file system that syncs no folders is spoken of, and its disk works', () 
   storage.append([{ type: 'checkpoint', records: [{ type: 'log-round', round: 3 }] }], durable);
   expect(durable).toHaveBeenCalledOnce();
   expect(openDisk({ ...options, folder, fail }).recoveredRecords).toEqual([{ type: 'log-round', round: 3 }]);
-  const note = `${folder}: this file system cannot sync a folder, so a power failure may lose a new file in it`;
+  const note = `${folder}: this file system cannot sync folders, so new files may be lost in a power failure`;
   expect(notes).toEqual([note, note]);
 });

@@ -111,15 +111,15 @@ describe('a disk', () => {
   test('takes no batch before the sync of the last one returned', () => {
     const { storage } = open();
     storage.append([promised(1)], () => {});
-    expect(() => storage.append([promised(2)], () => {})).toThrow(/before the sync of the last one/);
+    expect(() => storage.append([promised(2)], () => {})).toThrow(/is still being synced, so nothing can be appended/);
   });
 
   test('of another cluster or another node is refused', () => {
     open();
     expect(() => open({ cluster: '00000000000000c2' })).toThrow(
-      `${file}: it is a disk of the cluster 00000000000000c1`,
+      `${file}: the disk belongs to cluster 00000000000000c1`,
     );
-    expect(() => open({ node: nodeId(2) })).toThrow(`${file}: it is the disk of node 1`);
+    expect(() => open({ node: nodeId(2) })).toThrow(`${file}: the disk belongs to node 1`);
   });
 });
 
@@ -161,7 +161,7 @@ describe('damage below the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, and `);
+      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, although `);
     }
   });
 
@@ -170,7 +170,7 @@ describe('damage below the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: batch 1 is damaged or missing, and more was written after it`,
+      `${file}: offset ${first}: batch 1 is damaged or missing, although more data was written after it`,
     );
   });
 
@@ -178,12 +178,14 @@ describe('damage below the last batch', () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing = `offset ${first}: batch 1 is damaged or missing, and a batch 2 is whole at offset ${first}`;
+    const missing =
+      `offset ${first}: batch 1 is damaged or missing, although ` + `an intact batch 2 is at offset ${first}`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
-    const foreign = `offset ${identity}: batch 0 is damaged or missing, and a batch 0 is whole at offset ${identity}`;
+    const foreign =
+      `offset ${identity}: batch 0 is damaged or missing, although ` + `an intact batch 0 is at offset ${identity}`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -198,12 +200,12 @@ describe('damage below the last batch', () => {
 
   test('is refused where the file is none of ours', () => {
     writeFileSync(file, 'shopping list');
-    expect(() => open()).toThrow(`${file}: offset 0: it is not a disk of this program`);
+    expect(() => open()).toThrow(`${file}: offset 0: it is not a paxos-tui disk file`);
   });
 });
 
 describe('a batch that was called durable is damaged, not torn', () => {
-  const durable = 'is damaged or missing, and it was durable';
+  const durable = 'is damaged or missing, although it was synced to disk';
 
   test('where a bit of the last one flips, or it is cut', async () => {
     const { storage } = open();
@@ -214,7 +216,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, and `);
+      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, although `);
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));
@@ -229,9 +231,9 @@ describe('a batch that was called durable is damaged, not torn', () => {
     truncateSync(file, 32);
     expect(() => open()).toThrow(`batch 0 ${durable}`);
     truncateSync(file, 31);
-    expect(() => open()).toThrow(`${file}: offset 0: its identity is incomplete`);
+    expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
     truncateSync(file, 0);
-    expect(() => open()).toThrow(`${file}: offset 0: its identity is incomplete`);
+    expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
   });
 
   test.each([
@@ -266,7 +268,7 @@ describe('what another version wrote is named as such', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 0: it is a disk of format 2, and this program reads format 1`,
+      message: `${file}: offset 0: the disk has format 2, but this program reads format 1`,
     });
   });
 
@@ -278,7 +280,7 @@ describe('what another version wrote is named as such', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 32: a record of type 200 is unknown here`,
+      message: `${file}: offset 32: this version does not know record type 200`,
     });
   });
 });

@@ -85,7 +85,7 @@ test('an interface that is not there is said in one sentence', async () => {
   const { port } = await freeGroup();
   expect(await refused({ address: '239.255.77.1', port }, '192.0.2.1')).toBe(
     `the multicast group 239.255.77.1:${port} on the interface 192.0.2.1 is not available: ` +
-      'no active interface has this address; choose another one, or activate it',
+      'no active interface has this address; choose another interface, or bring this one up',
   );
 });
 
@@ -96,6 +96,6 @@ test('a port that somebody has for himself is said in one sentence', async () =>
   open.push(taken);
   expect(await refused({ address, port }, '127.0.0.1')).toBe(
     `the multicast group ${address}:${port} on the interface 127.0.0.1 is not available: ` +
-      'another program uses this port exclusively',
+      'another program has exclusive use of this port',
   );
 });

@@ -84,7 +84,7 @@ test('a torn write at its end is cut, as it was', () => {
   truncateSync(file, readFileSync(file).length - 1);
   const notes: string[] = [];
   expect(historyOf(open(notes))).toMatchObject({ decree: 11 });
-  expect(notes).toEqual([expect.stringContaining('were an incomplete write and are removed')]);
+  expect(notes).toEqual([expect.stringContaining('removed an incomplete write')]);
 });
 
 test('the disks of a cluster that was started by hand are known by the same id', () => {

@@ -84,7 +84,7 @@ describe('a worker with a disk', () => {
     expect(visit.records[0]).toMatchObject({ input: { recovered: [{ type: 'promised' }, { type: 'accepted' }] } });
     visit.say({ type: 'stop' });
     expect((await worker.exit).lastWords).toMatch(
-      /the last \d+ bytes, from offset \d+, were an incomplete write and are removed\n$/,
+      /removed an incomplete write \(the last \d+ bytes, from offset \d+\)\n$/,
     );
   });
 
@@ -97,14 +97,14 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: batch 0 is damaged or missing, and more was written after it; ` +
-        'its promises may be lost, so only "wipe a1" can start it again\n',
+      `${file}: offset 32: batch 0 is damaged or missing, although more data was written after it; ` +
+        'the node may have lost promises, so it can only be restarted with "wipe a1"\n',
     );
   });
 
   test.each([
-    ['node', { node: nodeId(2) }, 'it is the disk of node 1'],
-    ['cluster', { cluster: '00000000000000c2' }, 'it is a disk of the cluster 00000000000000c1'],
+    ['node', { node: nodeId(2) }, 'the disk belongs to node 1'],
+    ['cluster', { cluster: '00000000000000c2' }, 'the disk belongs to cluster 00000000000000c1'],
   ])('refuses the disk of another %s', async (_what, options, reason) => {
     await usedDisk();
     const worker = await startWorker({ hubUrl: stand.hub.url, diskFolder: folder, incarnation: 2, ...options });

@@ -69,20 +69,25 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'two lines too many for f',
     `${config}localhost 21003\nlocalhost 21004\n`,
     1,
-    ':5: expected 3 lines, one a replica: 2f+1 with f = 1, found 5 lines; that is f = 2',
+    ':5: expected 3 lines, one per replica (2f+1 with f = 1), found 5 lines, which fits f = 2',
   ],
-  ['too few lines', config, 2, ':3: expected 5 lines, one a replica: 2f+1 with f = 2, found 3 lines; that is f = 1'],
+  [
+    'too few lines',
+    config,
+    2,
+    ':3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines, which fits f = 1',
+  ],
   [
     'an even number',
     `${config}localhost 21003`,
     1,
-    ':4: expected 3 lines, one a replica: 2f+1 with f = 1, found 4 lines',
+    ':4: expected 3 lines, one per replica (2f+1 with f = 1), found 4 lines',
   ],
   [
     'an even number, whatever f',
     `${config}localhost 21003`,
     null,
-    ':4: expected an odd number of lines, 2f+1 replicas of which f may fail, found 4 lines',
+    ':4: expected an odd number of lines (2f+1 replicas survive f failures), found 4 lines',
   ],
   ['a port twice', config.replace('21002', '21000'), 1, ':3: port 21000 is already taken by line 1'],
   ['a port that is none', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
@@ -96,14 +101,14 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'ids from 1',
     '1 localhost 21000\n2 localhost 21001\n3 localhost 21002',
     1,
-    ':3: expected ids from 0 to 2, found 3; or leave that column out',
+    ':3: expected ids from 0 to 2, found 3; you can also leave out the ids',
   ],
   ['an id twice', '0 localhost 21000\n1 localhost 21001\n1 localhost 21002', 1, ':3: id 1 is already taken by line 2'],
   [
     'an id in one line alone',
     config.replace('localhost 21001', '1 localhost 21001'),
     1,
-    ':2: expected an id in each line or in none, as line 1 has none',
+    ':2: give an id on every line or on none; line 1 has none',
   ],
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as localhost 10000, found "localhost"'],
 ];
@@ -119,7 +124,8 @@ describe('a mistake is told in one sentence with its line', () => {
     const text = config.replace('localhost 21001', 'example.org 21001');
     expect(await preset(text)).toEqual({
       ok: false,
-      reason: 'config.txt:2: expected localhost or 127.0.0.1, since every process runs here, found "example.org"',
+      reason:
+        'config.txt:2: expected localhost or 127.0.0.1, since all processes run on this machine, found "example.org"',
     });
     expect(await byHand(text, 1)).toEqual({
       ok: false,
@@ -133,10 +139,12 @@ describe('a mistake is told in one sentence with its line', () => {
       );
     expect(await withKey(text)).toEqual({
       ok: false,
-      reason: 'config.txt:2: expected an address that all hosts know, since localhost in line 1 is another one at each',
+      reason:
+        'config.txt:2: expected an address that all hosts can reach: ' +
+        'localhost in line 1 means a different machine on each host',
     });
     for (const [host, reason] of [
-      ['127.0.1.1', 'expected an address that all hosts know, since 127.0.1.1 is another one at each'],
+      ['127.0.1.1', 'expected an address that all hosts can reach: 127.0.1.1 means a different machine on each host'],
       ['0.0.0.0', 'expected the address by which other hosts reach this replica, found 0.0.0.0'],
     ]) {
       const strange = `example.net 1\n${host} 1\nexample.org 1\n`;

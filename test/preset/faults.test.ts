@@ -118,7 +118,7 @@ test.each([
         [1, 2],
       ],
     },
-    'expected each node in one group only',
+    'a node can be in only one group',
   ],
   ['a stranger in a group', { partition: [[0], [9]] }, 'partition[1][0]: expected a node from 0 to 6, found 9'],
   [
@@ -145,7 +145,11 @@ test.each([
     'faults[0].lie: expected a node from 0 to 6, found 7',
   ],
   ['healing denied', { faults: [{ at: '1s', heal: false }] }, 'faults[0].heal: expected true, found false'],
-  ['two at once', { faults: [{ at: '1s', heal: true, lie: 2 }] }, 'faults[0]: expected exactly one of start, stop'],
+  [
+    'two at once',
+    { faults: [{ at: '1s', heal: true, lie: 2 }] },
+    'faults[0]: a fault needs exactly one action: start, stop',
+  ],
 ])('%s is refused in one sentence', (_name, faults, reason) => {
   const result = check(faults);
   expect(result.ok ? 'taken' : result.reason).toContain(reason);

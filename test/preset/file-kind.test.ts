@@ -35,31 +35,39 @@ const conf = ['clients', 'proposers', 'acceptors', 'learners']
   .map((role, at) => `${role} 239.0.0.1 ${5000 + at}\n`)
   .join('');
 const libPaxosWords =
-  'paxos.conf:2: this is a configuration of LibPaxos, another system, found "replica 0 127.0.0.1 8800"; ' +
-  'for a log here write a config.txt with a line such as localhost 8800 for each replica';
+  'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for LibPaxos, another system; ' +
+  'paxos-tui needs a config.txt with a line such as localhost 8800 for each replica';
 
 describe('given as a preset', () => {
   test.each([
-    ['run.ndjson', recording, 'run.ndjson: this is a recording: paxos-tui replay run.ndjson'],
+    ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with paxos-tui replay run.ndjson'],
     [
       'a long one.json',
       recording.padEnd(1024 * 1024 + 1, ' '),
-      /^a long one.json: this is a recording: paxos-tui replay '.*a long one.json'$/,
+      /^a long one.json: this is a recording; open it with paxos-tui replay '.*a long one.json'$/,
     ],
-    ['mine.txt', scenario, /^mine.txt: this is a scenario: paxos-tui scenario mine.txt, or play it/],
+    ['mine.txt', scenario, /^mine.txt: this is a scenario; run paxos-tui scenario mine.txt, or step through it/],
     ['paxos.conf', libPaxos, libPaxosWords],
-    ['run.sh', harness, /^run.sh: this script of the course starts a folder of programs: "paxos-tui course-kit paxos"/],
-    ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this starts one client of an atomic broadcast/],
+    [
+      'run.sh',
+      harness,
+      /^run.sh: this course script needs a folder of programs: create one with "paxos-tui course-kit paxos"/,
+    ],
+    [
+      'client.sh',
+      '#!/bin/sh\nexec ./client $1 $2\n',
+      /^client.sh: this script starts one client of an atomic broadcast/,
+    ],
     ['driver.py', 'import argparse\n', /^driver.py: this is a program, not a cluster; .*: paxos-tui config.txt$/],
     ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this is a program, .*: paxos-tui run.sh$/],
-    ['mine.py', 'print(1)\n', /^mine.py: this is a program, not a cluster; paxos-tui host --bin .*mine.py -w echo /],
-    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: this is a notebook: paxos-tui play /],
     [
-      'paxos.conf',
-      '# mine\nacceptor.1=localhost\n',
-      /^paxos.conf:2: this is a configuration of another system, found /,
+      'mine.py',
+      'print(1)\n',
+      /^mine.py: this is a program, not a cluster; .*, try paxos-tui host --bin .*mine.py -w echo$/,
     ],
-    ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: this is a configuration of another system/],
+    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* paxos-tui play$/],
+    ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system; /],
+    ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another system/],
     [
       'paxos.conf',
       'port1 = "127.0.0.1@5001"\n',
@@ -82,9 +90,9 @@ test('a folder is told with the file in it that describes a cluster', async () =
   expect(await said()).toBe('own: is a folder, not a preset');
   await writeFile(path.join(own, 'hosts.txt'), '');
   await writeFile(path.join(own, 'run.sh'), '');
-  expect(await said()).toBe('own: is a folder; one of its files describes a cluster: paxos-tui own/run.sh');
+  expect(await said()).toBe('own: is a folder; to start the cluster in it, run paxos-tui own/run.sh');
   for (const role of ['acceptor', 'proposer', 'learner', 'client']) await writeFile(path.join(own, `${role}.sh`), '');
-  expect(await said()).toBe("own: is a folder of the course's programs: paxos-tui host --course own");
+  expect(await said()).toBe('own: is a folder of course programs; run them with paxos-tui host --course own');
   await rm(own, { recursive: true });
 });
 
@@ -96,21 +104,21 @@ describe('given to nodes that are started by hand', () => {
       'paxos.conf',
       conf,
       config,
-      /^paxos.conf: this file lists the groups of an atomic broadcast: paxos-tui course acceptor 1 /,
+      /^paxos.conf: this file lists multicast groups; to start an acceptor: paxos-tui course acceptor 1 /,
     ],
     [
       'config.txt',
       replicas,
       groups,
-      /^config.txt: this file lists the replicas of a log: paxos-tui replica --id 0 --config /,
+      /^config.txt: this file lists the replicas of a log; to start the first: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',
       'proposers 1\n',
       config,
-      /^hosts.txt: this file lists the nodes of a cluster .*: paxos-tui hosts.txt$/,
+      /^hosts.txt: this file lists the nodes of a whole cluster; .*: paxos-tui hosts.txt$/,
     ],
-    ['run.ndjson', recording, config, 'run.ndjson: this is a recording: paxos-tui replay run.ndjson'],
+    ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with paxos-tui replay run.ndjson'],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],
   ])('%s, case %#', async (name, text, read, reason) => {
@@ -127,7 +135,7 @@ expect: { outcome: decided, within: 10s }
 `;
 
   test('are not guessed where the run works with them', async () => {
-    const reason = 'expected UTF-8, found "Zoë" in an older code page: save the file as UTF-8';
+    const reason = 'expected UTF-8, found "Zoë" in a legacy encoding: save the file as UTF-8';
     expect(await told('mine.yaml', Buffer.from(mine('Zoë'), 'latin1'), preset)).toBe(
       `mine.yaml:4: clients[0].value: ${reason}`,
     );

@@ -101,18 +101,18 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'nodes of both kinds',
     { nodes: { replicas: 3, acceptors: 3 } },
-    'nodes: expected either replicas or proposers, acceptors and learners, found replicas and acceptors',
+    'nodes: cannot mix replicas and acceptors: use either replicas, or proposers, acceptors and learners',
   ],
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting needs replicas as nodes, found proposers among the nodes',
+    'log: this setting is only for a cluster of replicas, but this cluster has proposers',
   ],
-  ['nobody', { log: {} }, 'nodes.replicas: is missing; expected a whole number, or f in its place'],
+  ['nobody', { log: {} }, 'nodes.replicas: is missing; give the number of replicas, or set f instead'],
   [
     'an f that does not fit',
     { f: 2, nodes: { replicas: 3 } },
-    'nodes.replicas: expected 5 replicas, as 2f+1 with f = 2, or no f, found 3',
+    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3: change one of the two, or remove f',
   ],
   [
     'too many in all',
@@ -122,17 +122,17 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'quorums that need not meet',
     { f: 2, log: { quorums: { phase1: 3, phase2: 2 } } },
-    'log.quorums: expected two quorums that always meet: phase1 + phase2 above 5, found 3 + 2',
+    'log.quorums: the quorums must overlap: expected phase1 + phase2 > 5, found 3 + 2',
   ],
   [
     'quorums that are none',
     { f: 1, log: { quorums: 'all' } },
-    'log.quorums: expected sizes of both quorums such as 4+2, or a mapping with phase1, phase2, found "all"',
+    'log.quorums: expected two quorum sizes such as 4+2, or a mapping with phase1, phase2, found "all"',
   ],
   [
     'a quorum of more than all',
     { f: 1, log: { quorums: { phase1: 4, phase2: 1 } } },
-    'log.quorums.phase1: expected at most 3, as many as replicas, found 4',
+    'log.quorums.phase1: expected at most 3 (the number of replicas), found 4',
   ],
   ['an unknown app', { f: 1, log: { app: 'kvs' } }, 'log.app: expected one of kv, chat, bank, register, found "kvs"'],
   ['a misspelt option', { f: 1, log: { skip: 3 } }, 'log.skip: unknown key (known: app, window, batch, '],
@@ -144,12 +144,12 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'lanes and load',
     { f: 1, clients: [{ lanes: [['a']], load: {} }] },
-    'clients[0]: expected lanes or load, found both',
+    'clients[0]: a client can have lanes or load, but not both',
   ],
   [
     'a pause of nothing',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: expected keys, times, pause only beside lanes',
+    'clients[0]: keys, times, pause can only be used with lanes',
   ],
   [
     'a lane of nothing',
@@ -164,17 +164,17 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'an operation of two lines',
     { f: 1, clients: [{ lanes: [['a\nb']] }] },
-    'clients[0].lanes[0][0]: expected an operation on one line, to 15900 characters, found "a\\nb"',
+    'clients[0].lanes[0][0]: expected an operation on one line, at most 15900 characters, found "a\\nb"',
   ],
   [
     'operations behind the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: expected end-session once, at the end of a lane: a session that has ended executes nothing',
+    'clients[0].lanes: expected end-session only once, at the end of a lane: nothing runs after a session ends',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: expected end-session once, at the end of a lane: a session that has ended executes nothing',
+    'clients[0].lanes: expected end-session only once, at the end of a lane: nothing runs after a session ends',
   ],
   [
     'too many operations',
@@ -184,12 +184,12 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too many clients',
     { f: 1, clients: [{ count: 60 }, { count: 5 }] },
-    'clients: expected at most 64 clients, all counted',
+    'clients: expected at most 64 clients in total',
   ],
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected whole percents, found 0.005',
+    'clients[0].load.reads: expected a whole percentage, found 0.005',
   ],
   ['a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [
@@ -205,7 +205,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports, or 3 for the replicas alone, found 4',
+    'transport.ports: expected 5 ports, or 3 for just the replicas, found 4',
   ],
 ];
 

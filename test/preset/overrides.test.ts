@@ -78,15 +78,17 @@ const refusals: readonly [override: string, reason: string][] = [
     '__proto__.x=1',
     '--set __proto__.x=1: expected a key such as loss, nodes.acceptors or clients.0.value before the =',
   ],
-  ['rules=[{', '--set rules=[{: expected a value in YAML after the ='],
+  ['rules=[{', '--set rules=[{: the value after the = is not valid YAML'],
   ['clients[3].value=x', '--set clients[3].value=x: clients[3]: expected an index from 0 to 2, found 3'],
   [
     'faults=[{at: 1s}]',
-    expect.stringMatching(/^--set faults=\[\{at: 1s\}\]: faults\[0\]: expected exactly one of start, .* beside at$/),
+    expect.stringMatching(
+      /^--set faults=\[\{at: 1s\}\]: faults\[0\]: a fault needs exactly one action: start, .*, honest$/,
+    ),
   ],
   [
     'faults=[{at: 1s, kill: 1, wipe: true}]',
-    '--set faults=[{at: 1s, kill: 1, wipe: true}]: faults[0]: expected wipe only beside restart',
+    '--set faults=[{at: 1s, kill: 1, wipe: true}]: faults[0]: wipe can only be used with restart',
   ],
   [
     'faults=[{at: 1s, kill: 9}]',
@@ -98,21 +100,24 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'rules=[{types: [acept]}]',
-    '--set rules=[{types: [acept]}]: rules[0].types[0]: expected a type of ' +
-      'message, found "acept"; did you mean accept?',
+    '--set rules=[{types: [acept]}]: rules[0].types[0]: expected a message ' +
+      'type, found "acept"; did you mean accept?',
   ],
   [
     'rules=[{delay: 20ms-10ms}]',
-    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour, the shorter bound first',
+    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour, with the minimum first',
   ],
   [
     'transport.ports=65530',
-    '--set transport.ports=65530: transport.ports: expected 8 ports from here to 65535, found 65530 to 65537',
+    '--set transport.ports=65530: transport.ports: 8 ports are needed (65530 to 65537), but ports end at 65535',
   ],
-  ['transport.ports=[1, 2]', '--set transport.ports=[1, 2]: transport.ports: expected 8 ports, one a process, found 2'],
+  [
+    'transport.ports=[1, 2]',
+    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports, one per process, found 2',
+  ],
   [
     'transport.ports=[1,2,3,4,5,6,7,1]',
-    '--set transport.ports=[1,2,3,4,5,6,7,1]: transport.ports[7]: expected a port of its own, found 1 again',
+    '--set transport.ports=[1,2,3,4,5,6,7,1]: transport.ports[7]: port 1 is listed twice',
   ],
   [
     'transport.ports=99999',

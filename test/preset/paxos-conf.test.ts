@@ -35,7 +35,7 @@ describe('a file of the course is read', () => {
         ignoredLines: [
           {
             lineNumber: 1,
-            reason: '"client" is no key of this file, so the line is ignored; did you mean clients?',
+            reason: '"client" is not a known key, so the line is ignored; did you mean clients?',
           },
         ],
       },
@@ -61,8 +61,8 @@ describe('a file of the course is read', () => {
       {
         ...plain,
         ignoredLines: [
-          { lineNumber: 1, reason: '"quorum" is no key of this file, so the line is ignored' },
-          { lineNumber: 6, reason: '"time" is no key of this file, so the line is ignored' },
+          { lineNumber: 1, reason: '"quorum" is not a known key, so the line is ignored' },
+          { lineNumber: 6, reason: '"time" is not a known key, so the line is ignored' },
         ],
       },
     ],
@@ -84,14 +84,13 @@ describe('a file that cannot be used is refused with its place', () => {
     [
       line(3, (text) => text.replace('acceptors', 'aceptors')),
       null,
-      'expected a line such as acceptors 239.0.0.1 7000, found none; line 3: "aceptors" is no key of this file, ' +
+      'expected a line such as acceptors 239.0.0.1 7000, found none; line 3: "aceptors" is not a known key, ' +
         'so the line is ignored; did you mean acceptors?',
     ],
     [
       conf.replace(/clients.*\n/, '').replaceAll(/ +239/g, '=239'),
       null,
-      'expected a line for clients, too, which an older edition of the course ' +
-        'does not have: add clients 239.0.0.1 8001',
+      'the line for clients is missing (an older edition of the course ' + 'had none): add clients 239.0.0.1 8001',
     ],
     [`${conf}clients 239.0.0.1 5001`, 5, 'clients is already set in line 1'],
     [`timeout 1\ntimeout 2\n${conf}`, 2, 'timeout is already set in line 1'],
@@ -123,8 +122,8 @@ describe('a file that cannot be used is refused with its place', () => {
       'expected a line such as learners 239.0.0.1 8000, found "learners 239.0.0.1 8000 3"',
     ],
     [line(4, () => 'learners 239.0.0.1 5000'), 4, 'learners and clients have the same group and port'],
-    [`${conf}timeout soon`, 5, 'expected seconds such as 0.1, found "soon"'],
-    [`${conf}timeout -1`, 5, 'expected seconds such as 0.1, found "-1"'],
+    [`${conf}timeout soon`, 5, 'expected a number of seconds, such as 0.1, found "soon"'],
+    [`${conf}timeout -1`, 5, 'expected a number of seconds, such as 0.1, found "-1"'],
     [
       `${conf}interface 239.0.0.1`,
       5,

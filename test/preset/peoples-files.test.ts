@@ -141,7 +141,7 @@ describe('a run script is started as the same cluster', () => {
     const result = await load('run.sh', `touch ${folder}/ran\n${script}`);
     expect(result).toEqual({
       ok: false,
-      reason: `run.sh:1: this line of a run script is not understood: touch ${folder}/ran`.slice(0, 200),
+      reason: `run.sh:1: this line is not supported in a run script: touch ${folder}/ran`.slice(0, 200),
     });
     expect(await readdir(folder)).toEqual([]);
   });
@@ -157,7 +157,7 @@ test('what remains unknown is named, each line once', async () => {
   expect(await load('run.sh', text)).toEqual({ ok: false, reason });
 });
 
-const strange = 'this line of a run script is not understood:';
+const strange = 'this line is not supported in a run script:';
 const scriptRefusals: readonly [what: string, from: string, to: string, reason: string][] = [
   ['another command', 'pkill -f python', 'rm -rf /tmp/x', `:3: ${strange} rm -rf /tmp/x`],
   ['a substitution', '210 0', '$(id) 0', `:16: ${strange} python3 clidriver.py 3 $(id) 0 &`],
@@ -181,7 +181,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a blank that cannot be seen',
     '3 210',
     '3\u00a0210',
-    ':16: the line has a no-break space, as copied from a page: replace it with a normal space',
+    ':16: the line has a no-break space, probably from a web page: replace it with a normal space',
   ],
   ['a client without a value', '210 0', '', `:16: ${strange} python3 clidriver.py 3  &`],
   ['an id that is no number', '3 210', 'x 210', `:16: ${strange} python3 clidriver.py x 210 0 &`],
@@ -190,7 +190,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'an id that is not there',
     'clidriver.py 3',
     'clidriver.py 4',
-    ':16: expected an id from 0 to 3 of hosts.txt, found 4',
+    ':16: expected an id from 0 to 3, as in hosts.txt, found 4',
   ],
   [
     'a client that is not started',
@@ -203,13 +203,13 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a client as a node',
     'clidriver.py 3 210 0',
     'condriver.py 3',
-    ':16: expected clidriver.py for process 3, whose line in hosts.txt (11) ends in cli',
+    ':16: expected clidriver.py for process 3, since its hosts.txt entry (line 11) ends in cli',
   ],
   [
     'a node as a client',
     'condriver.py 2',
     'clidriver.py 2 7 0',
-    ':15: expected condriver.py for process 2, whose line in hosts.txt (10) ends in con',
+    ':15: expected condriver.py for process 2, since its hosts.txt entry (line 10) ends in con',
   ],
   [
     'a bad line of hosts',
@@ -221,7 +221,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: 1 proposer, 3 acceptors and 1 learner are 5 nodes, but 3 lines end in con',
+    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but 3 lines end in con',
   ],
   [
     'a file begun anew too late',
@@ -272,7 +272,7 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'another machine',
     'localhost 10001',
     '10.0.0.7 10001',
-    ':5: expected localhost or 127.0.0.1, since every process runs here, found "10.0.0.7"',
+    ':5: expected localhost or 127.0.0.1, since all processes run on this machine, found "10.0.0.7"',
   ],
   ['a port twice', '10002', '10000', ':6: port 10000 is already taken by line 4'],
   ['a port too high', '10002', '70000', ':6: expected a port from 1 to 65535, found "70000"'],
@@ -284,20 +284,20 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     '10003 srv',
     ':7: expected a line such as localhost 10000 con or localhost 10003 cli, found "localhost 10003 srv"',
   ],
-  ['a node after a client', '10000 con', '10000 cli', ':5: expected all lines with con before those with cli'],
+  ['a node after a client', '10000 con', '10000 cli', ':5: node lines (con) must come before client lines (cli)'],
   [
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: 1 proposer, 1 acceptor and 1 learner are 3 nodes, but 2 lines end in con',
+    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 2 lines end in con',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: 1 proposer, 1 acceptor and 1 learner are 3 nodes, but 4 lines end in con',
+    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 4 lines end in con',
   ],
-  ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: expected at least one of the ACCEPTORS, found 0'],
+  ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   ['a count twice', 'ACCEPTORS 1', 'PROPOSERS 1', ':2: expected a line such as ACCEPTORS 3, found "PROPOSERS 1"'],
   [
     'a count that is no number',

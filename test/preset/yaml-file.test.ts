@@ -89,7 +89,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
   ['a bare number as duration', '2s', '2', '12: faults[0].at: expected a duration such as 500ms or 2s, found 2'],
   ['an unknown key', 'transport:', 'transprt:', '9: transprt: unknown key; did you mean transport?'],
   ['a key like no other', 'ports: 21000', 'colour: red', '10: transport.colour: unknown key (known: type, ports)'],
-  ['a missing key', /title.*\n/, '', '1: title: is missing; expected a title on one line, to 200 characters'],
+  ['a missing key', /title.*\n/, '', '1: title: is missing; expected a title on one line, at most 200 characters'],
   [
     'a missing section',
     /nodes.*\n/,
@@ -102,7 +102,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'value: 55, ',
     '',
     '5: clients[0].value: is missing; expected a value of 1 to 1000 characters, ' +
-      'or null for a client that waits for one',
+      'or null to type the value during the run',
   ],
   [
     'half an acceptor',
@@ -127,7 +127,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a node by a label that is not its own',
     'restart: 2',
     'restart: p2',
-    '13: faults[0].restart: expected a2, as node 2 is called here, found p2',
+    '13: faults[0].restart: node 2 is called a2 in this cluster, not p2',
   ],
   [
     'a label of a node that is not there',
@@ -147,7 +147,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'learner: 1',
     '3: nodes.learner: unknown key; did you mean learners?',
   ],
-  ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: expected wipe only beside restart'],
+  ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: wipe can only be used with restart'],
   ['not true nor false', 'wipe: true', 'wipe: maybe', '14: faults[0].wipe: expected true or false, found "maybe"'],
   [
     'an outcome of its own',
@@ -167,23 +167,23 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'faults:\n    at',
     '11: faults: expected a list of faults, found a mapping',
   ],
-  ['a key said twice', 'teaches:', 'title:', '2: expected each key once, found "title" again'],
-  ['more levels than any preset has', 'Something', '['.repeat(1_000), ' expected at most 40 levels, found more'],
+  ['a key said twice', 'teaches:', 'title:', '2: duplicate key "title"'],
+  ['more levels than any preset has', 'Something', '['.repeat(1_000), ' nested more than 40 levels deep'],
   ['a tag', 'Something', '!code x', '2: expected YAML, but: Unresolved tag: !code'],
-  ['an alias', 'Something', '&a x\nlesson: *a', '3: expected plain data, found the alias *a'],
-  ['half a character', 'Something', '"\\ud800 x"', '2: expected text, found half of a surrogate pair'],
+  ['an alias', 'Something', '&a x\nlesson: *a', '3: YAML aliases are not supported, found *a'],
+  ['half a character', 'Something', '"\\ud800 x"', '2: the text is not valid Unicode (half of a surrogate pair)'],
   ['a tab', '  ports: 21000', '\tports: 21000', '10: expected YAML, but: Tabs are not allowed as indentation'],
   [
     'a blank that cannot be seen',
     'title: Mine',
     'title:\u00a0Mine',
-    '1: expected YAML, but: the line has a no-break space, as copied from a page: replace it with a normal space',
+    '1: expected YAML, but: the line has a no-break space, probably from a web page: replace it with a normal space',
   ],
   [
     'the frame of a page',
     'title: Mine',
     '```yaml\ntitle: Mine',
-    '1: expected YAML, but: the line belongs to the page that this was copied from: remove it',
+    '1: expected YAML, but: the line is a Markdown code fence, not part of the preset: remove it',
   ],
   [
     'a brace that stays open',
@@ -195,15 +195,10 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'ports that run out',
     '21000',
     '65530',
-    '10: transport.ports: expected 7 ports from here to 65535, found 65530 to 65536',
+    '10: transport.ports: 7 ports are needed (65530 to 65536), but ports end at 65535',
   ],
-  ['a list of too few ports', '21000', '[1, 2]', '10: transport.ports: expected 7 ports, one a process, found 2'],
-  [
-    'a port twice',
-    '21000',
-    '[1, 2, 3, 4, 5, 6, 2]',
-    '10: transport.ports[6]: expected a port of its own, found 2 again',
-  ],
+  ['a list of too few ports', '21000', '[1, 2]', '10: transport.ports: expected 7 ports, one per process, found 2'],
+  ['a port twice', '21000', '[1, 2, 3, 4, 5, 6, 2]', '10: transport.ports[6]: port 2 is listed twice'],
 ];
 
 describe('a mistake is refused in one sentence with file, line, path, expectation and what was found', () => {
@@ -230,7 +225,7 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     expect(await load(ofSense)).toEqual({
       ok: false,
       reason: [
-        'mine.yaml:10: transport.ports: expected 7 ports from here to 65535, found 65530 to 65536',
+        'mine.yaml:10: transport.ports: 7 ports are needed (65530 to 65536), but ports end at 65535',
         'mine.yaml:13: faults[0].restart: expected a node from 0 to 6, found 9',
       ].join('\n'),
     });
@@ -258,7 +253,7 @@ describe('a name that is neither preset nor file', () => {
     ['nonsense', 'there is no preset named nonsense; paxos-tui presets lists them'],
     ['./mine.yaml', './mine.yaml: there is no such file'],
     ['mine.yaml', 'mine.yaml: there is no such file'],
-    ['presets', 'presets: is a folder; one of its files describes a cluster: paxos-tui presets/bank.yaml'],
+    ['presets', 'presets: is a folder; to start the cluster in it, run paxos-tui presets/bank.yaml'],
     ['/dev/null', '/dev/null: is not a file'],
     ['../no-presets-here', '../no-presets-here: there is no such file'],
   ])('%s', async (name, reason) => {

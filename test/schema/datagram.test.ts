@@ -137,14 +137,16 @@ describe('batches of the longest kind, each unit of which takes three bytes', ()
 
   test('a longer one is refused with the numbers', () => {
     const message: Message = { type: 'slot-accept', ballot, first: slot, values: [`${batch}x`], decided: slot };
-    expect(() => encodeDatagram(header, message)).toThrow(new RangeError('a value of 48001 bytes, 48000 at most'));
+    expect(() => encodeDatagram(header, message)).toThrow(
+      new RangeError('the value has 48001 bytes, but the limit is 48000'),
+    );
   });
 });
 
 describe('what cannot be written is refused with the numbers', () => {
   test('a value that a promise could not report', () => {
     expect(() => acceptOf('x'.repeat(valueBytesMax + 1))).toThrow(
-      new RangeError('a value of 65433 bytes, 65432 at most'),
+      new RangeError('the value has 65433 bytes, but the limit is 65432'),
     );
     expect(() => acceptOf('é'.repeat(valueBytesMax / 2 + 1))).toThrow('65434 bytes');
   });
@@ -153,7 +155,9 @@ describe('what cannot be written is refused with the numbers', () => {
     const acceptors = Array.from({ length: 20_000 }, (_, id) => nodeId(id));
     const roles = { proposers: [], acceptors, learners: [] };
     const start: Message = { type: 'start', election: 1, leader: nodeId(1), roles };
-    expect(() => encodeDatagram(header, start)).toThrow(/a start of 80066 bytes, a datagram carries 65507 at most/);
+    expect(() => encodeDatagram(header, start)).toThrow(
+      /the start message has 80066 bytes, but a datagram holds only 65507/,
+    );
   });
 
   test('half a surrogate pair, which UTF-8 would turn into another value', () => {

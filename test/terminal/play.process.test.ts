@@ -60,7 +60,7 @@ describe.each([
     terminal.press(`\u0013\u0015${name}\r`);
     await terminal.until(new RegExp(`Saved \\d+ commands to [\\s\\S]*${name}`));
     terminal.press(`\u0013\u0015${name}\r`);
-    await terminal.until(/there is such a file/);
+    await terminal.until(/the\s+file\s+already\s+exists/);
     const text = readFileSync(path.join(folder, name), 'utf8');
     expect(text).toContain('propose Eva value=Barbie\n----\n');
     expect(replayScenario(text, createMachine)).toMatchObject({ ok: true, text });

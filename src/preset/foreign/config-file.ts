@@ -92,7 +92,7 @@ function replicaLineMistake(
   const { host, port, id } = replica;
   const [first] = before;
   if (first !== undefined && (first.id === null) !== (id === null)) {
-    return `expected an id in each line or in none, as line ${first.lineNumber} has ${first.id ?? 'none'}`;
+    return `give an id on every line or on none; line ${first.lineNumber} has ${first.id ?? 'none'}`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
     // The advice is given only for the first line with another host.
@@ -101,7 +101,7 @@ function replicaLineMistake(
   if (host === '0.0.0.0') return 'expected the address by which other hosts reach this replica, found 0.0.0.0';
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
     const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
-    return `expected an address that all hosts know, since ${local} is another one at each`;
+    return `expected an address that all hosts can reach: ${local} means a different machine on each host`;
   }
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     return `expected a port from 1 to 65535, found "${port}"`;
@@ -119,15 +119,15 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
   const stranger = lines.find(({ id }) => id !== null && Number(id) >= lines.length);
   if (stranger === undefined) return null;
   const wish = `expected ids from 0 to ${lines.length - 1}`;
-  return { lineNumber: stranger.lineNumber, reason: `${wish}, found ${stranger.id}; or leave that column out` };
+  return { lineNumber: stranger.lineNumber, reason: `${wish}, found ${stranger.id}; you can also leave out the ids` };
 }
 
 function replicaCountMistake(count: number, f: number | null): string | null {
   const found = `found ${formatQuantity(count, 'line')}`;
   if (f !== null && count !== 2 * f + 1) {
-    const fitting = count % 2 === 1 ? `; that is f = ${(count - 1) / 2}` : '';
-    return `expected ${formatQuantity(2 * f + 1, 'line')}, one a replica: 2f+1 with f = ${f}, ${found}${fitting}`;
+    const fitting = count % 2 === 1 ? `, which fits f = ${(count - 1) / 2}` : '';
+    return `expected ${formatQuantity(2 * f + 1, 'line')}, one per replica (2f+1 with f = ${f}), ${found}${fitting}`;
   }
-  if (count % 2 === 0) return `expected an odd number of lines, 2f+1 replicas of which f may fail, ${found}`;
+  if (count % 2 === 0) return `expected an odd number of lines (2f+1 replicas survive f failures), ${found}`;
   return count <= replicasMax ? null : `expected at most ${replicasMax} lines, ${found}`;
 }

@@ -63,13 +63,13 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
 function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFile): Mistake | null {
   const late = processes.find(({ isClient }, index) => !isClient && processes[index - 1]?.isClient === true);
   if (late !== undefined) {
-    return { lineNumber: late.lineNumber, reason: 'expected all lines with con before those with cli' };
+    return { lineNumber: late.lineNumber, reason: 'node lines (con) must come before client lines (cli)' };
   }
   const nodes = processes.filter(({ isClient }) => !isClient).length;
   const seats = proposers + acceptors + learners;
   if (nodes === seats) return null;
   const roles = `${formatQuantity(proposers, 'proposer')}, ${formatQuantity(acceptors, 'acceptor')}`;
-  const sum = `${roles} and ${formatQuantity(learners, 'learner')} are ${seats} nodes`;
+  const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
   // Blame the first surplus line, or the last line if lines are missing.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return { lineNumber, reason: `${sum}, but ${nodes === 1 ? '1 line ends' : `${nodes} lines end`} in con` };
@@ -90,7 +90,7 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected a line such as ${role} 3, found "${words.join(' ')}"`;
   }
-  return Number(count) < 1 ? `expected at least one of the ${role}, found ${count}` : null;
+  return Number(count) < 1 ? `the number of ${role} must be at least 1, found ${count}` : null;
 }
 
 function addProcess(processes: HostsProcess[], words: readonly string[], lineNumber: number): string | null {
@@ -99,7 +99,7 @@ function addProcess(processes: HostsProcess[], words: readonly string[], lineNum
     return `expected a line such as localhost 10000 con or localhost 10003 cli, found "${words.join(' ')}"`;
   }
   if (!localHosts.includes(host))
-    return `expected localhost or 127.0.0.1, since every process runs here, found "${host}"`;
+    return `expected localhost or 127.0.0.1, since all processes run on this machine, found "${host}"`;
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     return `expected a port from 1 to 65535, found "${port}"`;
   }

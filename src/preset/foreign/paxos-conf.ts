@@ -56,7 +56,7 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);
     if (key === undefined) {
-      const reason = `${quote(word)} is no key of this file, so the line is ignored${didYouMean(word, confKeys)}`;
+      const reason = `${quote(word)} is not a known key, so the line is ignored${didYouMean(word, confKeys)}`;
       passedOver.push({ lineNumber, reason });
       continue;
     }
@@ -110,7 +110,7 @@ function missingRoleReason(
   if (name === 'clients' && group !== undefined && others.length === groupNames.length - 1) {
     const free = (Math.max(...others.map(({ port }) => port)) % 65_535) + 1;
     const example = `clients ${group.address} ${free}`;
-    return `expected a line for clients, too, which an older edition of the course does not have: add ${example}`;
+    return `the line for clients is missing (an older edition of the course had none): add ${example}`;
   }
   const [strange] = passedOver;
   const instead = strange === undefined ? '' : `; line ${strange.lineNumber}: ${strange.reason}`;
@@ -134,7 +134,7 @@ function confLineMistake(key: ConfKey, { words }: ConfLine): string | null {
   if (key === 'timeout') {
     return /^\d{1,6}(?:\.\d{1,9})?$|^\.\d{1,9}$/.test(value)
       ? null
-      : `expected seconds such as 0.1, found ${quote(value)}`;
+      : `expected a number of seconds, such as 0.1, found ${quote(value)}`;
   }
   if (key === 'interface') {
     const isAddress = isIpv4(value) && !isMulticastAddress(value) && value !== '0.0.0.0';

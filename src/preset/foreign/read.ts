@@ -26,7 +26,7 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
     .toSorted((a, b) => a.id - b.id)
     .flatMap(({ client, lineNumber }) => (client === null ? [] : [{ ...client, lineNumber }]));
   const clients = ofClients.map(({ value, proposerIndex }) => ({ value, proposer: proposerIndex }));
-  const whole = presetOfHostsFile(file, read.hosts, clients, 'As the run script says, line by line.');
+  const whole = presetOfHostsFile(file, read.hosts, clients, 'The nodes and clients that the run script starts.');
   const locationOf = ([key, index]: DataPath): string =>
     fileAndLine(file, (key === 'clients' ? ofClients[Number(index)]?.lineNumber : undefined) ?? null);
   return whole.ok ? { ok: true, uncheckedPreset: { ...whole.uncheckedPreset, locationOf } } : whole;
@@ -40,10 +40,15 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
   const clients = read.hosts.processes
     .filter(({ isClient }) => isClient)
     .map((_, index) => ({ value: null, proposer: index }));
-  return presetOfHostsFile(file, read.hosts, clients, 'The nodes of a hosts file; its clients wait for a value.');
+  return presetOfHostsFile(
+    file,
+    read.hosts,
+    clients,
+    'The nodes of a hosts file; the clients wait for you to type a value.',
+  );
 }
 
-const localHostsOnlyMessage = 'expected localhost or 127.0.0.1, since every process runs here';
+const localHostsOnlyMessage = 'expected localhost or 127.0.0.1, since all processes run on this machine';
 
 /**
  * Converts config.txt to a preset of the message log: replicas of the chat app, and one client that waits for the user.
@@ -55,7 +60,7 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
   const { toleratedFailures, ports } = read.config;
   const data: LogInput = {
     title: `${formatQuantity(ports.length, 'replica')} of a message log`,
-    teaches: 'The replicas of a configuration file; the client waits for messages.',
+    teaches: 'The replicas of a configuration file; the client waits for you to type messages.',
     f: toleratedFailures,
     log: { app: 'chat' },
     clients: [{}],
@@ -75,8 +80,8 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
   const { groups, interface: address } = read.conf;
   const written = (name: GroupName): string => `${groups[name].address} ${groups[name].port}`;
   const data: MulticastInput = {
-    title: 'An atomic broadcast on the groups of a file',
-    teaches: 'What clients submit is learned in one order, over the groups and ports of a paxos.conf.',
+    title: 'An atomic broadcast set up by a paxos.conf',
+    teaches: 'All learners print the submitted values in the same order. Groups and ports come from a paxos.conf.',
     nodes: { proposers: 2, acceptors: 3, learners: 2 },
     values: 100,
     clients: [{ count: 2 }],

@@ -45,11 +45,11 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
     const process = processes[id];
     if (process === undefined) {
-      return [{ lineNumber, reason: `expected an id from 0 to ${processes.length - 1} of hosts.txt, found ${id}` }];
+      return [{ lineNumber, reason: `expected an id from 0 to ${processes.length - 1}, as in hosts.txt, found ${id}` }];
     }
     if (process.isClient === (client !== null)) return [];
     const [driver, kind] = process.isClient ? ['clidriver.py', 'cli'] : ['condriver.py', 'con'];
-    const line = `whose line in hosts.txt (${process.lineNumber}) ends in ${kind}`;
+    const line = `since its hosts.txt entry (line ${process.lineNumber}) ends in ${kind}`;
     return [{ lineNumber, reason: `expected ${driver} for process ${id}, ${line}` }];
   });
   if (misfits.length > 0) return misfits;
@@ -167,12 +167,12 @@ class ScriptInterpreter {
     if (text.includes('\u00a0')) {
       this.#addMistake(
         lineNumber,
-        'the line has a no-break space, as copied from a page: replace it with a normal space',
+        'the line has a no-break space, probably from a web page: replace it with a normal space',
       );
       return;
     }
     const found = text.length > 60 ? `${text.slice(0, 56)}...` : text;
-    this.#addMistake(lineNumber, `this line of a run script is not understood: ${found}`);
+    this.#addMistake(lineNumber, `this line is not supported in a run script: ${found}`);
   }
 
   /** Reports a line. A line in a loop is reported only once. */
