@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { currentPage } from '../../src/tui/pages/page.js';
-import { factsOf, feedAt, press, screenOf, stateAt, headerRows, pageRows } from './scene.js';
+import { factsOf, feedAt, press, screenOf, stateAt, footerRows, headerRows, pageRows, widthOf } from './scene.js';
 
 test('states are short words at 80x24', async () => {
   const feed = await feedAt('run2', 20_000, [
@@ -76,4 +76,16 @@ test('a log without a line says what hides them all', async () => {
   expect(said({ level: 'error' })).toContain('no line at level error; e changes the level');
   expect(said({ filter: 'no such text' })).toContain('no line contains "no such text"; Esc clears the filter');
   expect(said({})).not.toMatch(/; (?:e changes|Esc clears)/);
+});
+
+test('typed text with wide characters fits beside its prompt, wherever the cursor is', async () => {
+  const facts = factsOf(await feedAt('run', 100));
+  const text = 'goto 漢字👩‍👩‍👧 '.repeat(8);
+  const { state } = press(stateAt(40, 10), facts, ':');
+  if (state.overlay?.type !== 'input') expect.fail('the colon opens no input line');
+  for (let cursor = 0; cursor <= [...text].length; cursor++) {
+    const [row = ''] = footerRows({ ...state, overlay: { ...state.overlay, text, cursor } }, facts);
+    expect(widthOf(row), row).toBeLessThanOrEqual(40);
+    expect(row).toMatch(/^ : /);
+  }
 });

@@ -11,7 +11,7 @@ import { timeKeys } from '../keys/time-keys.js';
 import { looks } from '../terminal/look.js';
 import { protocolScreenOf } from '../protocols.js';
 import { playInputHint, playInputPrompt } from '../play/play-input.js';
-import { widthOf } from '../terminal/width.js';
+import { truncate, widthOf } from '../terminal/width.js';
 
 type Props = { readonly state: State; readonly facts: RunFacts };
 
@@ -139,13 +139,15 @@ function InputLineAndHint({ state, facts, line }: InputProps) {
 /** The part of the typed text around the cursor that fits, with the character at the cursor inverted. */
 function TypedText({ line, columns }: { readonly line: InputLine; readonly columns: number }) {
   const characters = [...line.text];
-  let start = 0;
-  while (widthOf(characters.slice(start, line.cursor).join('')) >= columns && start < line.cursor) start++;
+  const atCursor = characters[line.cursor] ?? ' ';
+  const room = Math.max(0, columns - widthOf(atCursor));
+  const before = characters.slice(Math.max(0, line.cursor - room), line.cursor);
+  while (widthOf(before.join('')) > room) before.shift();
   return (
     <Text wrap="truncate">
-      {characters.slice(start, line.cursor).join('')}
-      <Text {...looks.inverse}>{characters[line.cursor] ?? ' '}</Text>
-      {characters.slice(line.cursor + 1).join('')}
+      {before.join('')}
+      <Text {...looks.inverse}>{atCursor}</Text>
+      {truncate(characters.slice(line.cursor + 1).join(''), room - widthOf(before.join('')))}
     </Text>
   );
 }
