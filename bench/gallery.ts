@@ -30,7 +30,7 @@ function medianOf(seeds: readonly (number | null)[]): string {
   const missed = seeds.filter((each) => each === null).length;
   const counted = median(seeds.map((each) => each ?? seedsMax + 1));
   const text = counted > seedsMax ? `over ${seedsMax}` : String(counted);
-  return missed === 0 ? text : `${text} (not from ${missed} of ${seeds.length})`;
+  return missed === 0 ? text : `${text} (missed in ${missed} of ${seeds.length} searches)`;
 }
 
 function rowOf(brokenVersion: BrokenVersion): string {
@@ -61,7 +61,7 @@ function shrunkOf(brokenVersion: BrokenVersion, kills: readonly Kill[]): string 
   const outcome = shrinkSeed({ preset, seed, createMachine, ...faultProfilesOf(preset) }, (options) =>
     runWithRandomFaults(options, verdictAlone),
   );
-  if (outcome.type === 'not-by-hand') return 'not by hand';
+  if (outcome.type === 'not-by-hand') return 'no scenario';
   if (outcome.type !== 'shrunk') return outcome.type;
   return `${outcome.after.events} (${outcome.property})`;
 }
@@ -83,8 +83,8 @@ The cluster and the faults of these schedules are chosen so that the wrong rule 
 (\`src/sim/gallery/bug-setups.ts\`).
 
 - *Its property* is the property of the checker that this quirk violates.
-- *Seeds to it* is the number of seeds until this property is violated. *Seeds to agreement* is the number of seeds
-  until agreement is violated.
+- *Seeds until violated* is the number of seeds that run until this property is violated. *Seeds until disagreement* is
+  the number of seeds until two values are decided.
   Each figure is the median of ${beginnings.length} searches, which begin at the seeds ${beginnings.join(', ')}, and
   try at most ${seedsMax} seeds each.
 - *Shrunk to* says how many commands are left when the shrinker reduces the first failing seed to a scenario, and
@@ -92,7 +92,7 @@ The cluster and the faults of these schedules are chosen so that the wrong rule 
 
 ## Single decrees
 
-| quirk | what is wrong | its property | seeds to it | seeds to agreement | shrunk to |
+| quirk | what is wrong | its property | seeds until violated | seeds until disagreement | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenSingleDecreeVersions, rows)}
 
@@ -100,11 +100,11 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 Most of these quirks violate another property than agreement, so there is no column for agreement.
 
-- *By hand* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
-- If *shrunk to* says *not by hand*, the failing schedule cannot be written as a scenario.
+- *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
+- *No scenario* means that the failing schedule cannot be written as a scenario.
 - A dash means that random schedules hardly ever show the quirk.
 
-| quirk | what is wrong | its property | seeds to it | by hand | shrunk to |
+| quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenLogVersions, rows)}
 
@@ -112,7 +112,7 @@ ${tableOf(brokenLogVersions, rows)}
 
 The columns mean the same as for logs.
 
-| quirk | what is wrong | its property | seeds to it | by hand | shrunk to |
+| quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenBroadcastVersions, rows)}
 `;

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { execa, type ResultPromise } from 'execa';
+import { execa } from 'execa';
 import { processorTicks } from '../cluster/worker-wait.js';
 import { errorReason } from '../schema/system-reason.js';
 import type { ProgramOutput } from './program-output.js';
@@ -59,7 +59,9 @@ const killRetryMs = 10;
  */
 const flushVariable = 'PYTHONUNBUFFERED';
 
-const processOptions = { detached: true, buffer: false, reject: false } as const;
+/** Starts a process in a group of its own. Its output is read as it comes, and a failure is a result, not an error. */
+const startProcess = ({ command, commandArguments, folder }: ProgramOptions, env: NodeJS.ProcessEnv) =>
+  execa(command, commandArguments, { cwd: folder, env, detached: true, buffer: false, reject: false });
 
 export class Program {
   readonly pid: number;
@@ -78,7 +80,7 @@ export class Program {
   readonly output: ProgramOutput;
   /** Returns the text that the program has printed on standard output after its last newline. */
   readonly unfinishedLine: () => string;
-  readonly #child: ResultPromise<typeof processOptions>;
+  readonly #child: ReturnType<typeof startProcess>;
   readonly #environmentMarker: string;
   #isStoppedByPattern = false;
   #stopTimer: NodeJS.Timeout | null = null;
@@ -93,11 +95,7 @@ export class Program {
     const [name = '', value = ''] = options.environmentMarker.split('=');
     this.#environmentMarker = options.environmentMarker;
     this.output = options.output;
-    const child = execa(options.command, options.commandArguments, {
-      ...processOptions,
-      cwd: options.folder,
-      env: { [flushVariable]: undefined, ...options.environment, [name]: value },
-    });
+    const child = startProcess(options, { [flushVariable]: undefined, ...options.environment, [name]: value });
     this.#child = child;
     this.pid = child.pid ?? 0;
     child.stdin.on('error', () => {}); // The program has exited, which `exited` reports.

@@ -127,7 +127,8 @@ const bootstrapMessageTypes: ReadonlySet<Message['type']> = new Set([
 ] as const);
 
 /**
- * Bootstraps a log by delivering the messages between the first members. No message of the bootstrap remains in flight.
+ * Bootstraps a log by delivering the messages between the initial members. No message of the bootstrap remains in
+ * flight.
  */
 export function bootstrapCluster(world: ManualWorld): void {
   const members = new Set(world.nodes.options.preset.configuration.log?.members);

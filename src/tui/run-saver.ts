@@ -37,7 +37,7 @@ export type RunSaver = (
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
     /**
-     * The records in memory that this kind of file needs. A file with the whole run gets all other records through
+     * The records in memory, as far as the file to be saved needs them. A file of the whole run reads its records with
      * `readAllRecords`.
      */
     readonly records: readonly TraceRecord[];

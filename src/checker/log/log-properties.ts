@@ -290,7 +290,7 @@ export class LogProperties {
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
   }
 
-  /** Checks that the first members and their quorums are those of the preset. */
+  /** Checks that the initial members and their quorums are those of the preset. */
   #judgeFirstConfiguration(
     node: NodeId,
     { from, members, quorums }: MemberConfiguration,

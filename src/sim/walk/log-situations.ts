@@ -52,8 +52,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
 }
 
 /**
- * All first members lose their disks and bootstrap a new log, while a replica that joined the old log is still running.
- * The members also ask this replica for decisions.
+ * All initial members lose their disks and bootstrap a new log, while a replica that joined the old log is still
+ * running. The members also ask this replica for decisions.
  */
 function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;

@@ -25,7 +25,7 @@ export type LogWalk = {
   /** Whether the walk contains lost disks and membership changes. */
   changesMembership: boolean;
   readonly isStandalone: boolean;
-  /** Whether the first members have lost all their data and bootstrapped another log. */
+  /** Whether the initial members have lost all their data and bootstrapped another log. */
   hasStartedNewRun: boolean;
 };
 
@@ -397,8 +397,8 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the disk of a node may be lost now. If the nodes are started by hand, at least one of the first members
-   * must keep its disk. Otherwise the first members would bootstrap a new log.
+   * Whether the disk of a node may be lost now. If the nodes are started by hand, at least one of the initial members
+   * must keep its disk. Otherwise the initial members would bootstrap a new log.
    */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;

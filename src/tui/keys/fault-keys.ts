@@ -78,21 +78,21 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'enter',
         hint: 'deliver',
-        label: 'deliver the chosen message',
+        label: 'deliver the selected message',
         effect: releaseChosenMessage('deliver'),
         whyUnavailable: mayReleaseMessages,
       },
       {
         keys: 'x backspace',
         hint: 'drop',
-        label: 'drop the chosen message',
+        label: 'drop the selected message',
         effect: releaseChosenMessage('drop'),
         whyUnavailable: mayReleaseMessages,
       },
       {
         keys: '2',
         hint: 'duplicate',
-        label: 'duplicate the chosen message',
+        label: 'duplicate the selected message',
         effect: releaseChosenMessage('duplicate'),
         whyUnavailable: mayReleaseMessages,
       },
@@ -168,7 +168,7 @@ function undoOrShowRun(state: State, facts: RunFacts): Transition {
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 
-/** Releases the chosen message and chooses the next one, so that the key can be pressed again. */
+/** Releases the selected message and selects the next one, so that the key can be pressed again. */
 function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''): KeyEffect {
   return (state, facts) => {
     const { overlay } = state;

@@ -199,7 +199,7 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Without a chosen message, the search starts at the last message of the page.
+  // Without a selected message, the search starts at the last message of the page.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

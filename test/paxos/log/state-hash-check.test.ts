@@ -15,7 +15,7 @@ test('stops before it executes another value than two others did', () => {
   stand.hear(two, heartbeat(leading, 1));
   expect(stand.of('applied')).toEqual([]);
   expect(stand.of('ignored')).toMatchObject([
-    { from: one, reason: expect.stringContaining('replicas 2, 3 applied other') },
+    { from: one, reason: expect.stringContaining('differs from that of replicas 2, 3') },
   ]);
   expect(stand.hear(three, { type: 'slot-prepare', ballot: ballot(9, three), from: slot(0) }).effects).toEqual([]);
 });

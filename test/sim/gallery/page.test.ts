@@ -47,7 +47,7 @@ test('every quirk of single decrees was caught and, if it breaks agreement, shru
     expect({ name, inner, agreement }).toEqual({
       name,
       inner: expect.stringMatching(/^\d+$/),
-      agreement: expect.stringMatching(/^\d+( \(not from [1-2] of 5\))?$/),
+      agreement: expect.stringMatching(/^\d+( \(missed in [1-2] of 5 searches\))?$/),
     });
     expect(Number(shrunkTo.exec(shrunk)?.[1])).toBeLessThanOrEqual(40);
   }
@@ -77,7 +77,7 @@ test('every quirk of logs was caught, nearly all were shrunk, and the lengths of
     const isCaught = !isShownByHandAlone(name);
     expect({ name, inner, byHand }).toEqual({
       name,
-      inner: isCaught ? expect.stringMatching(/^\d+( \(not from [1-2] of 5\))?$/) : '–',
+      inner: isCaught ? expect.stringMatching(/^\d+( \(missed in [1-2] of 5 searches\))?$/) : '–',
       byHand: commandsOf(name),
     });
   }
