@@ -221,7 +221,7 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
   if (client !== null)
     return client.invokedOperations === 0
       ? ''
-      : `${formatThousands(client.answeredOperations)} of ` + `${formatThousands(client.invokedOperations)}`;
+      : `${formatThousands(client.answeredOperations)} of ${formatThousands(client.invokedOperations)}`;
   return hostedNode === null || hostedNode.requestCount === 0
     ? ''
     : `${formatThousands(hostedNode.answeredCount)} of ${formatThousands(hostedNode.requestCount)}`;

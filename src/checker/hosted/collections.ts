@@ -84,7 +84,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
       return [
         {
           read,
-          text: `${this.violations.label(node)} did not ` + `answer its final read${why}`,
+          text: `${this.violations.label(node)} did not answer its final read${why}`,
           acknowledgedOperation: null,
         },
       ];

@@ -169,7 +169,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who}: ${describeAttempt(access)}, never answered; ${since}`;
   if (writtenValue !== null) return `${who}: ${describeAttempt(access)}: acknowledged; ${since}`;
   if (failedCasExpected !== null)
-    return `${who}: is told that the value is not ` + `${valueText(failedCasExpected)}; ${since}`;
+    return `${who}: is told that the value is not ${valueText(failedCasExpected)}; ${since}`;
   return `${who}: reads ${valueText(observedValue)}; ${since}`;
 }
 

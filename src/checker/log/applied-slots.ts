@@ -197,7 +197,7 @@ export class AppliedSlots {
     const text = `two values are applied in slot ${slot}: ${words(firstAppliedBy.digest)} and ${words(digest)}`;
     const first = evidence(
       firstAppliedBy.origin,
-      `${this.violations.label(firstAppliedBy.node)} applied ` + `${words(firstAppliedBy.digest)}`,
+      `${this.violations.label(firstAppliedBy.node)} applied ${words(firstAppliedBy.digest)}`,
     );
     const second = evidence(origin, `${this.violations.label(node)} applied ${words(digest)}`);
     this.violations.addViolation('agreement', text, first, second);

@@ -125,7 +125,7 @@ export class LogProperties {
     origin: EvidenceRecord,
   ): void {
     const words = (): string =>
-      `${this.violations.ballotText(ballot)} = ` + `${batchOrDigestText(digest, text)} in slot ${slot}`;
+      `${this.violations.ballotText(ballot)} = ${batchOrDigestText(digest, text)} in slot ${slot}`;
     this.acceptors.recordAccepted(acceptor, ballot, words, origin);
     if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
       this.#reportVoteOfNonMember(acceptor, words(), origin);

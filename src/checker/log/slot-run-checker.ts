@@ -1,6 +1,6 @@
 /**
  * The common part of the checkers for logs and broadcasts. It puts the records into causal order, knows which nodes
- * exist, measures fault-free time, and records what the trace does not show. Each protocol adds its own checks.
+ * exist, measures fault-free time, and keeps track of missing records. Each protocol adds its own checks.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';

@@ -198,7 +198,7 @@ const nodeFaultKindNames: ReadonlySet<string> = new Set(nodeFaultPanelLines.flat
 const hostedFaultKinds = faultKinds
   .filter(({ name }) => !nodeFaultKindNames.has(name))
   .map((each) =>
-    each.name === 'wiped disk' ? { ...each, sentence: 'The program restarts with an ' + 'empty folder.' } : each,
+    each.name === 'wiped disk' ? { ...each, sentence: 'The program restarts with an empty folder.' } : each,
   );
 
 const availableFaultKinds = (facts: RunFacts): readonly FaultKindRow[] =>
@@ -308,7 +308,7 @@ const plainHeldMessages = (facts: RunFacts): string =>
   facts.heldMessages
     .map(
       (copy) =>
-        `${nodeLabelIn(facts, copy.key.from)} -> ${nodeLabelIn(facts, copy.node)} ` + `${heldMessageText(copy, facts)}`,
+        `${nodeLabelIn(facts, copy.key.from)} -> ${nodeLabelIn(facts, copy.node)} ${heldMessageText(copy, facts)}`,
     )
     .join('\n');
 

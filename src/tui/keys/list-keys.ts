@@ -178,7 +178,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'ctrl-s',
         hint: 'save',
-        label: 'save the log to a file; with a filter, only ' + 'the shown lines',
+        label: 'save the log to a file; with a filter, only the shown lines',
         effect: perform({ type: 'save' }),
       },
     ],

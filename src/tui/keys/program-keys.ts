@@ -25,7 +25,7 @@ const maySimulateChosenEntry: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'Only a preset can be simulated. ' + 'Press Enter to open this entry.';
+    : 'Only a preset can be simulated. Press Enter to open this entry.';
 };
 
 export const homeKeys: KeySection = {

@@ -330,7 +330,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
   return [
     slotPageRow(
       `ballot ${formatBallotIn(facts, ballot)}`,
-      `proposed by ${nodeLabelIn(facts, leaderOfBallot(ballot))}, ` + `${accepted}`,
+      `proposed by ${nodeLabelIn(facts, leaderOfBallot(ballot))}, ${accepted}`,
     ),
     ...(adoptedFrom === null
       ? []

@@ -46,7 +46,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
         </Box>
         {visibleLines.length < lineCount && (
           <Text {...looks.dim}>
-            {` lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} ` + `of ${lineCount}`}
+            {` lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} of ${lineCount}`}
           </Text>
         )}
       </Box>

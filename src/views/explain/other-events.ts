@@ -202,7 +202,7 @@ function durableStateTexts(
     ...(promisedBallot === null ? [] : [`the promise of ${ballotText(promisedBallot)}`]),
     ...(acceptedProposal === null
       ? []
-      : [`the vote for ${acceptedProposal.value} in ` + `${ballotText(acceptedProposal.ballot)}`]),
+      : [`the vote for ${acceptedProposal.value} in ${ballotText(acceptedProposal.ballot)}`]),
   ];
 }
 
