@@ -1,6 +1,7 @@
 /** `connect`: a client of a running cluster. Each request returns a promise. */
 import type { NodeId, Decree } from '../paxos/ballot.js';
 import { parseWords, quoteWord } from '../paxos/log/apps/words.js';
+import { withNodeNumbers } from '../paxos/log/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
 import { WorkerFailure } from '../node/exit-codes.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';
@@ -248,11 +249,10 @@ class AnswerFinder {
     }
   }
 
-  /** Matches a started operation with its request. A chat client may put "say" before the text. */
+  /** Matches a started operation with its request. The client node may have added "say", or replaced r3 with 3. */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
-    const request = this.#waiting.find(
-      (each) => each.client === client && (operation === each.operation || operation === `say ${each.operation}`),
-    );
+    const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);
+    const request = this.#waiting.find((each) => each.client === client && wasTypedAs(each.operation));
     if (request === undefined) return; // The operation belongs to the client's own workload.
     this.#waiting = this.#waiting.filter((each) => each !== request);
     const { requestId } = request;

@@ -68,6 +68,7 @@ test('replicas that people started answer commands, also those sent before they 
   expect(await client.get('b')).toBeNull();
   expect(await client.submit('cas b (none) 3')).toBe('ok');
   expect([await client.delete('b'), await client.delete('b')]).toEqual([true, false]);
+  expect(await client.submit('members remove r2')).toMatch(/^members .* from slot \d+ on$/);
 
   const other = await open({ config, app: 'kv' });
   const results = await Promise.all([client, other].map((each) => each.submit('append c x')));
