@@ -64,8 +64,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event at which to start reading the history of a decree: `marksBefore` index entries before the decree
-   * was opened. If `decree` is null, the history covers all recent decrees.
+   * Returns the event at which to start reading the history of a decree. The start lies `marksBefore` index entries
+   * before the decree was opened. If `decree` is null, the start is early enough for all recent decrees.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -80,8 +80,9 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the events up to `begin` on which later events depend. The list is complete only if `begin` is the event of
-   * an index entry.
+   * Returns the earlier events that a caller needs if it reads the run only after `begin`. These are the changes of the
+   * cluster's state, and the last event of each running process. The last events are stored only in index entries, so
+   * they are missing unless an entry is at `begin`.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
@@ -99,8 +100,8 @@ export class DecreeIndex {
 }
 
 /**
- * Whether later events depend on the record. This holds for records about which nodes run, about their disks and about
- * their promises.
+ * Whether later events depend on the record. They do if the record affects which nodes run, what is on their disks, or
+ * what they have promised.
  */
 function changesClusterState(record: TraceRecord): boolean {
   switch (record.kind) {

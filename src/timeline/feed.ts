@@ -228,12 +228,12 @@ export class RecordFeed {
   }
 }
 
-// Sorting by time. Workers send their records in batches, so the record of a receipt may arrive before the record of
-// the send.
+// Sorting by time. Workers send their records in batches. So the record that says "message received" may arrive before
+// the record that says "message sent".
 
 /**
- * Minimum time that a record waits to be sorted. Workers send their records every 50 ms, so a record that is this much
- * older than the newest one should have arrived.
+ * Minimum time that a record waits to be sorted. Workers send their records every 50 ms. So after this wait, all
+ * earlier records should have arrived.
  */
 const windowMinMs = 150;
 /**

@@ -155,8 +155,9 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Verdicts. The checker holds a record back until the records on which it depends have arrived. On a live cluster, the
-// number of these pending records changes with almost every event, so it is stored apart from the verdict.
+// Verdicts. A record is pending while the checker waits for other records that it depends on. On a live cluster, the
+// number of pending records changes with almost every event. So this number is stored separately from the rest of the
+// verdict.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
@@ -255,8 +256,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint whose lists (log lines, messages, slots) are stored on disk. These lists have thousands of rows,
- * and checkpoints that are far apart have no rows in common that they could share in memory.
+ * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. Each list has thousands of
+ * rows. Checkpoints that are close together can share rows in memory, but checkpoints that are far apart cannot.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

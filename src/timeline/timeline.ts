@@ -169,8 +169,8 @@ export class Timeline {
     // Starts from a checkpoint before `event`, not at it, so that the changes made by `event` itself can be
     // highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // The extra checkpoints are kept only near the event that was requested last, since each one holds thousands of
-    // rows.
+    // An extra checkpoint holds thousands of rows. So the extra checkpoints are dropped as soon as a request does not
+    // start from any of them.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -301,8 +301,8 @@ export class Timeline {
   }
 
   /**
-   * Yields the messages that were sent between two events, in order. They are computed again from the records. The
-   * function reads on past `end`, since a later event may still change the fate of a message.
+   * Yields the messages that were sent between two events, in order. The messages are rebuilt from the records. Records
+   * after `end` are read too, since they may show that a message was delivered or lost.
    */
   *messagesBetween(begin: number, end: number): Generator<readonly MessageView[]> {
     const start = this.#checkpointBefore(begin);
@@ -371,8 +371,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that explain an event. In a long run, they start where the current decree was opened. If that
-   * is more than `eventsMax` events back, the result is empty.
+   * Returns the records that explain an event. A short run is read from its start. A long run is read from the event
+   * that opened the current decree. The result is empty if even this range has more than `eventsMax` events.
    */
   explanationRecords(event: number, eventsMax = explanationEventsMax): Iterable<TraceRecord> {
     if (event - this.discarded <= eventsMax) return this.recordsUntil(event);

@@ -37,8 +37,8 @@ export type RunSaver = (
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
     /**
-     * The records in memory, as far as the file to be saved needs them. A file of the whole run reads its records with
-     * `readAllRecords`.
+     * The records that this kind of file needs in memory (see `recordsToSave`). A file that contains the whole run gets
+     * its records from `readAllRecords` instead.
      */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];

@@ -42,7 +42,7 @@ export type InputLine = {
   /** Position of the cursor in characters, from 0. */
   readonly cursor: number;
   readonly problem: string | null;
-  /** The list that the input line covers. The list is visible again after the input line is closed. */
+  /** The list that was open when the input line appeared. It is shown again when the input line closes. */
   readonly pageBehind: ListPage | null;
   /** The current fault that the typed fault replaces. */
   readonly replacedFault: Fault | null;
@@ -175,7 +175,8 @@ export type Guide = {
   readonly steps: readonly GuideStep[];
   readonly index: number;
   /**
-   * Whether this is a lecture. Only quitting ends a lecture, so that a teacher cannot leave it by a wrong key press.
+   * Whether the guide is a lecture. A teacher must not leave a lecture by pressing a wrong key. So the only way to end
+   * a lecture is to quit the dashboard.
    */
   readonly isLecture: boolean;
   /**
@@ -287,7 +288,7 @@ export type SaveRequest = {
 
 /** A command in the playground. */
 export type PlayCommand =
-  /** A move in the language of scenarios. If the user typed it, any error is shown below the input line. */
+  /** A move, written as a scenario command. If the user typed the move, errors are shown below `inputLine`. */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
   | { readonly type: 'replay' };

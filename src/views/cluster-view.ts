@@ -306,7 +306,7 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row after events of its process.
 
-/** Applies a process event. `announced` says whether the supervisor is stopping or killing the process, if either. */
+/** Applies a process event. `announced` is 'stop' or 'kill' while the supervisor is ending the process. */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,

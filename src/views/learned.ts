@@ -25,7 +25,7 @@ export type LearnedValuesView = {
   readonly submittedCount: number;
   /** Number of planned values that clients have not submitted yet, including clients that start later. */
   readonly unsubmittedCount: number;
-  /** Number of lines printed by the learner that has printed the most. */
+  /** The highest number of lines that any one learner has printed. */
   readonly orderedLineCount: number;
   /** Returns the number of lines that this learner has printed since its start. The result is 0 for other nodes. */
   linesLearnedBy(node: NodeId): number;

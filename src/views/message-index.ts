@@ -33,8 +33,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // Within one step, a message is at most `key.part` places after the first one. A larger distance means that the
-    // step was reported a second time. The second report then replaces the first.
+    // `key.part` numbers the messages of a step, so `id` is at most `first + key.part`. A higher `id` means that the
+    // trace contains the step twice. The index then points to the second copy.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

@@ -169,7 +169,7 @@ function clientProgressText({ client }: NodeView): string {
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
-/** Returns a text such as "120 -3" for 120 done and 3 pending, since a cell has at most nine characters. */
+/** Returns a text such as "120 -3": 120 are done and 3 are pending. The text must fit a cell of nine characters. */
 const doneAndPendingText = (done: number, open: number | string): string =>
   open === 0 || open === '' ? `${done}` : `${done} -${open}`;
 

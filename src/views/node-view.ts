@@ -73,7 +73,7 @@ export type NodeView = {
 /** A timer that has not fired. */
 export type Wait = {
   readonly timer: Timer;
-  /** The words shown before the remaining seconds, such as "retries in". */
+  /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
   readonly words: string;
   readonly setAtMs: number;
   /** The upper bound of the timer's random delay, at full pace. */

@@ -99,7 +99,7 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // The header has no room to say why. The acceptor's page explains it.
+  // The header has room only for this short warning. The page of an acceptor explains the danger.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe if a disk is lost' : 'unsafe if an acceptor is lost';
   return [
     ...slotOutcome(run),
@@ -136,9 +136,9 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// An atomic broadcast can split into two runs: a quorum of acceptors that have not stored the configuration could start
-// a new run and decide other values. So such acceptors must stay fewer than a quorum. An acceptor that has lost its
-// disk is one of them.
+// An atomic broadcast can split into two independent runs. Some acceptors may not have stored the configuration, for
+// example because they lost their disks. If these acceptors form a quorum, they could start a second run and decide
+// other values. So they must stay fewer than a quorum.
 
 /**
  * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number

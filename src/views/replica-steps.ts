@@ -21,8 +21,8 @@ export function addReplicaState(node: MutableNode, log: LogClusterFold): Mutable
 }
 
 /**
- * Sets the message and operation counters, for trace levels other than `steps`. They are totals since the start of the
- * incarnation.
+ * Sets the node's message and operation counters. Nodes report these counts if the trace level is not `steps`. The
+ * counts are totals since the node's last start.
  */
 export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
   const {
@@ -147,7 +147,7 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // If `leaving` or `change` is set, only a membership change is blocked, and the log itself keeps running.
+        // An effect with `leaving` or `change` blocks only a membership change. The replicated log keeps running.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -186,7 +186,7 @@ export class LogClusterFold implements LogClusterView {
         replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
         break;
       case 'proposed':
-        break; // The row is updated by the leader's own 'accepted' event instead.
+        break; // Nothing to do: the leader also reports 'accepted' for its own proposal.
       case 'applied':
         this.#apply(replica, fact.slot, fact.history);
         break;

@@ -11,7 +11,10 @@ import { formatThousands } from './words.js';
 import { askedProgram } from './step.js';
 import { forkInto } from './fork.js';
 
-/** For each workload, `added` names the request field with a new value, and `read` the reply field with all values. */
+/**
+ * The JSON fields that carry values in each workload. `added` is the field of a request that adds a value. `read` is
+ * the field of a reply that lists all values.
+ */
 const valueFields: {
   readonly [Name in HostedSettings['workload']]?: { readonly added: string; readonly read: string };
 } = {
@@ -19,7 +22,7 @@ const valueFields: {
   'g-set': { added: 'element', read: 'value' },
 };
 
-/** Precision of the measured times: below 1 %, since users compare these times with a limit. */
+/** Keeps the error of measured times below 1 %. Users compare these times with a limit, so they must be precise. */
 const subBucketBits = 7;
 
 class TimeSamples {

@@ -202,8 +202,8 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // If the trace begins in the middle of the replicated log, it lacks the lower slots. They are decided, so they must
-    // not be shown as holes.
+    // A trace may begin in the middle of the replicated log. The slots below the snapshot are then missing from the
+    // trace. They are decided, so they must not be shown as holes.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }

@@ -55,8 +55,8 @@ export const messageKeyText = ({ from, incarnation, step, part }: MessageKey): s
   `${from} ${incarnation} ${step} ${part}`;
 
 /**
- * Removes a step's `cause`, the reference to the message that it received. Use it when the record that sent this
- * message might be missing.
+ * Removes a step's `cause`, which refers to the step that sent the received message. Use this function if the sender's
+ * record might be missing.
  */
 export const withoutCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null ? { ...record, cause: null } : record;

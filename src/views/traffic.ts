@@ -78,7 +78,7 @@ class TrafficFold implements UpdatableTrafficView {
   private readonly seconds = new Map<number, MutableSecond>();
   /** Start times of pending operations, by client and sequence number. */
   private readonly open = new Map<NodeId, Map<number, number>>();
-  /** The latest operation totals of each client, for trace levels other than `steps`. */
+  /** The latest operation counts of each client. Clients report counts if the trace level is not `steps`. */
   private readonly totals = new Map<NodeId, ClientTotals>();
   private topSlot = -1;
   private newest = 0;

@@ -100,7 +100,10 @@ function timerWords(timer: Timer, effects: readonly Effect[], configuration: Clu
   }
 }
 
-/** Returns the next proposer in turn after the one that gets this step's request. Null if there is no other. */
+/**
+ * Returns the proposer that the client will ask next. A client asks the proposers in turn: if this step sends a request
+ * to p0, the result is p1. Returns null if the step sends no request, or if the cluster has only one proposer.
+ */
 function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout): NodeId | null {
   const [asked] = effects.flatMap((effect) =>
     effect.type === 'send' && effect.message.type === 'request' ? effect.to : [],
@@ -130,8 +133,8 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
 }
 
 /**
- * Whether the wait is worth showing now. An election timer is shown only while there is no leader, and in a replicated
- * log only on members.
+ * Whether the wait is worth showing now. An election timer is hidden while the cluster has a leader. In a replicated
+ * log, it is also hidden on nodes that are not members.
  */
 function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView }: ClusterView): boolean {
   if (!isElectionTimer(timer)) return true;

@@ -232,8 +232,8 @@ function withoutEmptyMoments(
   };
 }
 
-// Sorts the steps in causal order, so that no arrow points upward. The clocks of two processes differ slightly, so the
-// timestamp of a receipt may be earlier than that of the send.
+// Sorts the steps in causal order, so that no arrow points upward. Timestamps are not enough, since the clocks of two
+// processes differ slightly. A message may then seem to arrive before it was sent.
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 
@@ -291,8 +291,8 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
 // and all earlier records with a lasting effect. A short recording is kept completely.
 
 /**
- * Number of kept records at which dropping begins, so a shorter recording is kept whole. If the time window needs more
- * records, the limit grows to twice the number needed.
+ * Old records are dropped only after this many have been read, so a shorter recording is kept whole. If the time window
+ * needs more records, the limit grows to twice the number needed.
  */
 const keptRecordsMax = 40_000;
 /**
@@ -340,8 +340,8 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The last dropped record of each node is kept as a marker. Its sequence number tells `CausalOrder` not to wait for
-    // the node's earlier records.
+    // `left` includes the last of each node's old records. Its sequence number tells `CausalOrder` not to wait for the
+    // node's dropped records.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

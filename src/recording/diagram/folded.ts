@@ -68,7 +68,8 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Merging must not move a receipt up to or above its send, since every arrow must point downward.
+      // Every arrow must point downward. So after the merge, each received message must still have been sent at an
+      // earlier moment.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

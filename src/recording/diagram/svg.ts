@@ -271,8 +271,8 @@ function arrowTip(outcome: Arrow['deliveryOutcome'], start: Point, end: Point, c
 }
 
 /**
- * Draws the label along the arrow, but never upside down. The label is normally near the sender. The arrows of a
- * message with several receivers all start at one point, so their labels are near the receivers instead.
+ * Draws the label along the arrow, but never upside down. The label is normally near the sender. If a message has
+ * several receivers, the labels would overlap at the sender. So each label is then near its receiver.
  */
 function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: BallotFormatter): string {
   const { message, deliveryOutcome: outcome, hasManyReceivers, isDuplicate } = arrow;

@@ -44,10 +44,7 @@ const skippedPaintsMax = 6;
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/**
- * After a flood of events, the diagram waits for this many paints without a new flood. Then it adds the events that it
- * skipped.
- */
+/** In a flood of events, the diagram skips some events. It adds them once this many paints in a row had no flood. */
 const calmPaintsBeforeCatchUp = 12;
 
 /** Whether the last paint can be shown again. Each new second and each action of the user requires a new paint. */
@@ -160,7 +157,9 @@ export class DiagramView {
     }
   }
 
-  /** Whether no log line or message has arrived between the last two changes of `nowMs`. */
+  /**
+   * Whether the clock (`nowMs`) has just ticked, and no event log line or message has arrived since the tick before.
+   */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
     const { log, messages } = this.#sources;

@@ -420,8 +420,7 @@ const headingLine = (text: string): ListLine => ({
 const pointerWidth = 2;
 
 /**
- * Maximum width of a line. In a wider line, it is hard to see which text on the right belongs to which text on the
- * left.
+ * Maximum width of a line. In wider lines, the eye cannot easily pair the text on the left with the text on the right.
  */
 const itemColumnsMax = 116;
 

@@ -192,8 +192,9 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * Returns the node and the loss ratio of a fault that the keys `l` and `L` can change, else null. These keys change
- * only the loss of all message types, either on all links or on the links of one node.
+ * Returns the fault's node and loss ratio if the keys `l` and `L` can change the fault; else null. These keys handle
+ * only a loss that affects all message types. The loss must apply to the links of one node, or to all links (then
+ * `node` is null).
  */
 function lossSettingOf({
   effect,

@@ -58,13 +58,13 @@ export type ShownEntries = {
 /**
  * Returns the entries that the home screen lists for the typed filter.
  *
- * - Without a filter, it lists all entries, in the order of the sections.
- * - The name of a section lists the entries of this section.
- * - Any other text lists the entries that fit its words, the best match first. If no entry fits, it lists the questions
- *   of the first topic.
+ * - An empty filter gives all entries, in the order of the sections.
+ * - The name of a section gives the entries of this section.
+ * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the first
+ *   group of the section "Questions".
  *
- * Until all entries are loaded, a filter of several words matches only by name or title. Such a filter might be a
- * question, and the entry that answers it best might not be loaded yet.
+ * A filter of several words might be a question. While entries are still loading, the best answer might be missing. So
+ * until then, such a filter is compared only with names and titles.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));

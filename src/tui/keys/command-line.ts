@@ -232,7 +232,10 @@ export const commandUsage: readonly string[] = [
 
 export const commandVerbs: readonly string[] = [...new Set(commandUsage.map((form) => form.split(' ')[0] ?? ''))];
 
-/** Returns the syntax of the typed command. If no form or more than three forms match, returns only a list of verbs. */
+/**
+ * Returns the syntax of the command that the user is typing. If the text matches more than three forms of commands,
+ * returns only their verbs. If it matches no form, returns all verbs.
+ */
 export function commandUsageFor(text: string): string {
   const typed = text.trimStart();
   const [verb = ''] = typed.split(/\s/);

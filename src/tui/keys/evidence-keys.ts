@@ -145,7 +145,8 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
     const decrees = decreeRangeOf(message);
     if (decrees !== null) return decreeNumber(decrees.first);
   }
-  // A node may learn a decision without a message. Then the slot's number is found only in the sentence of the row.
+  // A row may have no message, for example if a node only learns a decision. Then the slot's number is taken from the
+  // row's sentence.
   const [, told] = /\bslots? (\d+)/.exec(selectedRow?.row.lines.map(({ text }) => text).join(' ') ?? '') ?? [];
   if (told !== undefined) return decreeNumber(Number(told));
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);

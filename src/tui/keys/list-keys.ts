@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether a guide is open and the user has chosen no row of its diagram. Enter then does the same as Space, because
- * Enter is the key with which the user opened the guide.
+ * Whether a guide is open and no row of its diagram is selected. Enter then does the same as Space. The user opened the
+ * guide with Enter, and is likely to press Enter again.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;

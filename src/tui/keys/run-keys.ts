@@ -236,8 +236,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * The footer hint for the key `]` while a question is open. This key first shows the same run with one rule of Paxos
- * removed, and later the next question.
+ * The footer hint for the key `]` while a question is open. The key first opens the same run with one rule of Paxos
+ * removed. After the last such run, it opens the next question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];

@@ -148,7 +148,9 @@ export const timeKeys: KeySection = {
 /** The event that the screen shows. In the present, this is the newest event. */
 const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent ?? events.total;
 
-/** The event from which the step keys move: the event of the selected diagram row, else the event on the screen. */
+/**
+ * The event at which stepping forward or back starts: that of the selected diagram row, else the event on the screen.
+ */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>

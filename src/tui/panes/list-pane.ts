@@ -21,7 +21,7 @@ export type PaneOptions = {
   readonly glyphs: Glyphs;
 };
 
-/** Options of a pane that shows its items through a `ListWindow`, and highlights the items of the viewed past event. */
+/** Options of a pane that uses a `ListWindow`. If the screen shows a past event, the pane highlights its items. */
 export type WindowPaneOptions<Item extends { readonly id: number }> = PaneOptions & {
   readonly window: ListWindow<Item>;
   readonly droppedCount: number;

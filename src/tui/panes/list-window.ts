@@ -54,9 +54,7 @@ export class ListWindow<Item extends { readonly id: number }> {
   #matching: Item[] = [];
   /** All matching items that can be shown: `#older`, `#aged` and `#matching`, in this order. */
   #all: readonly Item[] = this.#matching;
-  /**
-   * Matching items that the list had dropped before the search of the whole run began. That search found them again.
-   */
+  /** Matching items that a search of the whole run has found. The list had dropped them before the search began. */
   #older: readonly Item[] | null = null;
   /** Matching items that the list has dropped after the search began. */
   #aged: Item[] = [];
@@ -81,9 +79,11 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call. `older` has the matching items that the list had already
-   * dropped, and that a search of the whole run has found so far. It is a new array whenever the search finds more, and
-   * null without a search.
+   * Reads the items that were appended since the last call.
+   *
+   * The list drops its oldest items, but a search of the whole run can find them again. `older` holds the matches that
+   * this search has found so far, or is null without a search. The caller passes a new array whenever the search finds
+   * more.
    */
   update(
     items: readonly Item[],

@@ -183,7 +183,7 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // The search includes the oldest event in the pane, since the pane may have dropped some lines of this event.
+  // The pane may have dropped some lines of its oldest event, so the search includes that event.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -199,7 +199,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Without a selected message, the search starts at the last message of the page.
+  // At a past event with no message selected, `from` is the last message of the page. A backward search then includes
+  // this message.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

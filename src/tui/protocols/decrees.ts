@@ -84,8 +84,8 @@ function assignedRoleLook({ hasAssignedRole }: NodeView) {
 }
 
 /**
- * The look of the "accepted" cell. It is dim if the node has accepted nothing. The cell is then empty, or shows the
- * value that a client asks for.
+ * The look of the "accepted" cell: dim if the node has accepted nothing. A dim cell is either empty, or shows the value
+ * that a client wants to be chosen.
  */
 function acceptedProposalLook({ acceptedProposal }: NodeView) {
   return acceptedProposal === null ? looks.dim : looks.plain;
@@ -97,8 +97,8 @@ function roleText(node: NodeView): string {
 }
 
 /**
- * The state of the node. If the node runs, its most serious fault follows. The page of the node shows the reason for an
- * exit.
+ * Returns the node's state, such as "up" or "crashed". If the node is alive, its most serious fault is appended. The
+ * reason for an exit is not included, since the node's page shows it.
  */
 function stateAndFaultText(node: NodeView, facts: RunFacts): string {
   const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;

@@ -272,7 +272,7 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
 
-/** Matches the app's reply to an operation that is invalid whatever the state of the app. */
+/** Matches the app's reply to a malformed operation. Such an operation fails in every state of the app. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
 /** Parses the input of `p`. In a chat, the input is text, so `say cheese!` is sent unchanged. */

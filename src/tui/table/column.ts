@@ -27,8 +27,9 @@ type ColumnContent = Omit<Column, 'width' | 'grows'>;
 type WidthSpec = number | `${number}+`;
 
 /**
- * Returns a function that selects the columns of a table for a screen width. `screens` lists the breakpoints, such as
- * [40, 72, 80]. Each column has one width for each breakpoint, and the largest breakpoint that fits the screen applies.
+ * Returns a function that selects a table's columns for a screen width. `screens` lists minimum screen widths, such as
+ * [40, 72, 80]. Each column lists its width for each of these screens. For example, a screen of width 75 uses the
+ * widths listed for 72.
  */
 export function columnsByScreen(
   screens: readonly number[],

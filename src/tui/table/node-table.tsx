@@ -87,8 +87,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * The columns within the small cell of a node that has no row of its own: the name, the state or most serious fault,
- * and the most important figure. In a wide cell, a state such as "retries in 6 s" fits uncut.
+ * A node without a row of its own gets a small cell. These are the cell's columns: the name, the state or most serious
+ * fault, and the most important number. Wide cells have room for a state such as "retries in 6 s".
  */
 const cellColumns = columnsByScreen(
   [0, 36],

@@ -5,8 +5,8 @@ import { printable } from '../../views/printable.js';
 const asciiPattern = /^[\x20-\x7e]*$/;
 
 /**
- * The characters that take exactly one column, written for a character class of a regular expression: ASCII, and the
- * symbols that the dashboard draws.
+ * Characters that are exactly one column wide: ASCII, and the symbols that the dashboard draws. The string is meant to
+ * go between the brackets of a regular expression.
  */
 export const singleWidthCharacters = '\\x20-\\x7e─│→…–·›▁-█●○►◄▷◁✕┼░┊═';
 const singleWidthPattern = new RegExp(`^[${singleWidthCharacters}]*$`);

@@ -340,7 +340,7 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
 
 const ballotRound = (ballot: string): number => Number(ballot.split('.')[0]);
 
-/** Whether the student has started a ballot with the `ballot` command, rather than in reaction to a rejection. */
+/** Whether the student has forced a new ballot with the `ballot` command, instead of letting a proposer retry. */
 const hasManualBallot = ({ playedCommands }: PlayState): boolean =>
   playedCommands.some(({ command }) => command.startsWith('ballot '));
 

@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Returns, for each sequence in `tourTracks`, the step at which the student resumes: the step opened last, or the step
- * after it if its task is done.
+ * Returns the step at which the student resumes each part of the tour (see `tourTracks`). This is the step that was
+ * opened last. If that step's task is done, it is the next step.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;

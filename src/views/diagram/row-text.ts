@@ -31,7 +31,7 @@ export type DiagramNames = ProtocolWords & {
 
 type ProtocolWords = {
   valueText(value: string): string;
-  /** The phrase that completes "r0 leads ...", such as "from now on" or "the election". */
+  /** The words after "leads", as in "r0 leads from now on" or "p0 leads the election". */
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
@@ -146,9 +146,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds texts about the sent messages to the sentences in `told`. Each text is added at most once, and not if a sentence
- * begins with the same verb. If `isNews` is true, the sentences already report something new, so only replies to
- * clients are added.
+ * Adds a text for each sent message, such as "promises 1.r0", to the sentences in `told`. Equal texts are added only
+ * once. A text is left out if a sentence already begins with the same verb.
+ *
+ * `isNews` means that the sentences already describe something new. Then only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],

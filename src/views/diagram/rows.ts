@@ -49,7 +49,7 @@ type NumberedItem = { readonly id: number; readonly event: number };
 /** Equal steps of two nodes share a row if they are at most this far apart. Only the latest rows are searched. */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/** A row omits an event log line that another row showed within this time, unless it would have no line left. */
+/** A row omits an event log line if another row showed the line within this time. A row never omits all its lines. */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -195,7 +195,10 @@ const hasArrivedAt = ({ to, endedAtMs }: MessageView, node: NodeId, atMs: number
 const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
-/** Returns the first event whose items are certainly all still in the list, which drops its oldest items. */
+/**
+ * Returns the first event that has certainly lost none of its items. The list drops its oldest items, so its oldest
+ * event may be incomplete.
+ */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;
 
@@ -248,8 +251,9 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
   isWhole ? messages : messages.filter(({ message }) => !isRoutineMessage(message));
 
 /**
- * Whether the row is shown at this level of the event log. At level `info`, the row needs a line of at least that
- * level, a turning point, or a message that is not routine.
+ * Whether the diagram shows the row when the event log is set to `level`. A row is always shown if it has a line of
+ * that level or higher. Levels `info` and `debug` also show rows with a turning point or a message. At `info`, routine
+ * messages do not count.
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of tracked decrees or slots. Recently chosen ones stay tracked, since nodes may accept their values
- * again.
+ * Maximum number of tracked decrees or slots. A slot stays tracked after its value is chosen. Nodes may accept the
+ * value again, and it must not be shown as chosen a second time.
  */
 const trackedDecreesMax = 5_000;
 

@@ -36,7 +36,10 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => value))} ${chosenProposals.length === 1 ? 'is' : 'are'}`;
 
-/** Returns "knows what is chosen". If the node may be wrong, returns "believes that A is chosen". */
+/**
+ * Returns "knows what is chosen". In a broken run the node's decision may be wrong, and the text is then "believes that
+ * A is chosen".
+ */
 export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId): string {
   const held = statusBefore.clusterView.nodes.get(node)?.decidedProposal?.value;
   const isTrue =

@@ -52,7 +52,7 @@ export const coversAllLinks = (where: AffectedLinks): boolean =>
 export const isLinkCut = ({ effect, affectedLinks, types }: LinkFault): boolean =>
   effect.kind === 'loss' && effect.ratio >= 1 && types === null && !coversAllLinks(affectedLinks);
 
-/** Whether the fault has no effect, such as a ratio or delay of zero. Users request such a fault to remove one. */
+/** Whether the fault does nothing, such as a loss of 0%. Users remove a fault by setting it to zero. */
 export function hasNoEffect(harm: FaultEffect): boolean {
   switch (harm.kind) {
     case 'delay':
@@ -94,8 +94,8 @@ export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): rea
 }
 
 /**
- * Returns the faults in the order of the rules. Rules with the same effect become one fault if together they cover all
- * links between two groups of nodes.
+ * Converts rules to faults, in the order of the rules. Rules with the same effect are merged if they cover all links
+ * between two groups of nodes. For example, the same loss on p0->a3 and on p0->a4 is one fault.
  */
 export function faultsFromRules(rules: readonly FaultRule[]): readonly LinkFault[] {
   const alike = new Map<

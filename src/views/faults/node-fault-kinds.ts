@@ -33,7 +33,10 @@ import {
   unknownTypeText,
 } from './fault-grammar.js';
 
-/** Parses the words after the verb. `example` returns valid arguments of `crash` for a node, for error messages. */
+/**
+ * Parses the words after the verb. Error messages use `example`, which returns valid arguments for the command `crash`,
+ * such as "a3 before-persist accept".
+ */
 type FaultParser<Value> = (
   words: readonly string[],
   names: NamedNodes,

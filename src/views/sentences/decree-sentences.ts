@@ -60,8 +60,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // The timer restarts the election only if the step does more than set the next timer. Otherwise the election is
-      // still in progress or already over.
+      // Often this timer only sets the next timer, because the election is still in progress or already over. A step
+      // that does more than that has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while: restarts the election')
         : null;

@@ -1,6 +1,6 @@
 /**
- * Tracks the votes in a replicated log, and what the event log has already said about it. So sentences can give reasons
- * and avoid repeating themselves.
+ * Tracks the votes in a replicated log, so that the sentences of the event log can give reasons. It also remembers what
+ * the sentences have already said, so that they do not repeat it.
  */
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
