@@ -13,9 +13,7 @@ import { keepNewest } from '../paxos/update.js';
 const defaultIndexSpacing = 8_000;
 /** Number of latest decrees that are remembered for certificates. */
 const latestDecreesMax = 512;
-/**
- * Maximum number of remembered events that change the cluster's state. It bounds the memory in a run of several days.
- */
+/** Maximum length of `#lastingEvents`. The limit keeps memory bounded in a run of several days. */
 const clusterStateEventsMax = 10_000;
 
 type DecreeIndexEntry = {

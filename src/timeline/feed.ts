@@ -285,7 +285,7 @@ export class ReorderBuffer {
     else this.#newestAtMs = record.atMs;
   }
 
-  /** After this time without a new record, no older record is expected any more. */
+  /** If no record arrives for this long, the buffer assumes that no delayed record is still on its way. */
   get quietMs(): number {
     return this.#windowMs + windowMinMs / 3;
   }

@@ -12,9 +12,11 @@ type SearchedTimeline = Pick<
 const slotEventsMax = 25_000;
 
 /**
- * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null. For a slot, it searches the
- * events around that slot. For other text, it first searches the events that changed the cluster, starting after
- * `event` and wrapping around. Then it searches the oldest `eventsMax` events that are still kept.
+ * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null. Only parts of the run are
+ * searched:
+ * - For a slot: the events around that slot.
+ * - For other text: first the events that changed the cluster's state. This search starts after `event` and wraps
+ *   around. If it finds nothing, the oldest `eventsMax` events that are still kept are searched.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

@@ -27,8 +27,8 @@ export type PastRecords = {
 };
 
 /**
- * Maximum number of old records that are kept after the records around them were dropped, because later events depend
- * on them. The first record of the run is always kept.
+ * Old records are dropped, except those that later events depend on. At most this many of these exceptions are kept.
+ * The first record of the run is always kept.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -73,8 +73,8 @@ export class MemoryRecords implements PastRecords {
  */
 const cachedPagesMax = 3;
 /**
- * Number of records that `singleRecordAt` reads at once. It looks up the records on which later events depend, and
- * these often follow each other, for example when nodes start.
+ * Number of records that `singleRecordAt` reads at once. That function fetches old records that later events depend on,
+ * such as node starts. These records are often neighbours in the file, so one read serves several calls.
  */
 const readAheadMax = 200;
 
@@ -163,7 +163,7 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts, stored only when more than the pending records has changed. */
+  /** The verdicts. A verdict is not stored again if only its pending records have changed. */
   #changes: VerdictChange[] = [];
   /**
    * Three parallel arrays: an event, the number of pending records at this event, and the time of the oldest pending

@@ -66,8 +66,8 @@ export type TimelineOptions = {
 
 const checkpointsMax = { held: 128, shelved: 192 } as const;
 /**
- * An extra checkpoint is kept this many events before the last requested event, since users often step back one event
- * at a time.
+ * Users often step back one event at a time. To make this fast, an extra checkpoint is kept this many events before the
+ * event that they requested last.
  */
 const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
@@ -101,8 +101,8 @@ export class Timeline {
   #nearCheckpoints: readonly Checkpoint[] = [];
   #milestoneEvents: number[] = [];
   /**
-   * The checker's verdict at each event. The verdict's `stuck` field (why nothing is decided) comes from the views
-   * instead.
+   * The checker's verdict at each event. The field `stuck` (why nothing is decided) is not taken from these verdicts:
+   * `momentAt` computes it from the views.
    */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
@@ -135,9 +135,10 @@ export class Timeline {
   }
 
   /**
-   * Adds a record that all views have processed. `lineFrom` is the id of the record's first line in the event log.
-   * `isTurn` means that a value becomes chosen with this record, even if no node knows this yet. `place` is the
-   * record's position in the session.
+   * Adds a record that all views have processed.
+   * - `lineFrom` is the id of the record's first line in the event log.
+   * - `isTurn` is true if this record makes a value chosen, even if no node knows this yet.
+   * - `place` is the record's position in the session.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {
     this.#records.add(record, place);
@@ -166,8 +167,8 @@ export class Timeline {
 
   momentAt(wanted: number): PastMoment {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
-    // Starts from a checkpoint before `event`, not at it, so that the changes made by `event` itself can be
-    // highlighted.
+    // The screen highlights what `event` changed. So the replay must include `event`, and starts at an earlier
+    // checkpoint.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
     // An extra checkpoint holds thousands of rows. So the extra checkpoints are dropped as soon as a request does not
     // start from any of them.
@@ -216,9 +217,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`). `senders`
-   * has the event that sent the message which caused a proof event. If a client received a result in a proof event,
-   * `senders` also has the event of the client's request. Dropped events are left out.
+   * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`).
+   * - If a proof event receives a message, `senders` has the event that sent this message.
+   * - If a proof event gives a client its result, `senders` also has the event of the client's request.
+   *
+   * Events that the timeline has dropped are left out.
    */
   eventsOfEvidence({ evidence }: Violation): EvidenceEvents {
     const proof: number[] = [];
@@ -239,8 +242,8 @@ export class Timeline {
   }
 
   /**
-   * If a client receives a result in this record, returns the event at which the client sent the request. Otherwise
-   * returns null.
+   * Returns the event at which a client sent the request that this record answers. Returns null if the record contains
+   * no such answer.
    */
   #requestEvent({ node, effects }: StepRecord, last: number): number | null {
     const result = effects.find(({ type }) => type === 'respond');
@@ -332,11 +335,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that explain a decree, up to `event`. If `decree` is null, they explain the latest decrees.
+   * Returns the records up to `event` that explain a decree. If `decree` is null, they explain the latest decrees.
    *
-   * The range of records starts `marks` index entries (see `DecreeIndex`) before the decree was opened, and has at most
-   * twice `eventsMax` records. Earlier records on which the range depends are added. `isComplete` is false if the range
-   * had to be cut.
+   * Reading starts `marks` index entries (see `DecreeIndex`) before the decree was opened. At most 2 * `eventsMax`
+   * records are read; `isComplete` is false if some had to be left out. The result also includes the older records that
+   * these records depend on.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -345,8 +348,8 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If there are too many events, a request for one decree keeps the oldest ones. A request for the latest decrees
-    // (`decree` is null) keeps the newest ones.
+    // If the range has too many events, it is cut. For one decree, its oldest events are kept. For the latest decrees
+    // (`decree` is null), its newest events are kept.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

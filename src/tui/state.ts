@@ -142,8 +142,8 @@ export type UndoableChange =
   | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId };
 
 /**
- * Fault settings that were requested, but that the records may not show yet. `expectedFaults` has one entry for each
- * request, in order. `previousFaultSettings` are the settings before the first request.
+ * Network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults` lists the
+ * expected result of each request, in order. `previousFaultSettings` were in force before the first request.
  */
 export type PendingFaults = {
   readonly previousFaultSettings: FaultSettings | null;
@@ -500,8 +500,8 @@ export function currentListPage({ overlay }: State): ListPage | null {
 }
 
 /**
- * Opens an input line on top of the open list. The line is prefilled with `proposed`, which Enter accepts. On the home
- * screen, it is prefilled with the current filter, which applies while the user types.
+ * Opens an input line on top of the open list. The line is prefilled with `proposed`, so the user can just press Enter.
+ * The filter of the home screen is prefilled with the current filter instead, and applies while the user types.
  */
 export function openInput(
   state: State,

@@ -270,8 +270,8 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * For each kind of hosted program, the function that applies a step to the node's row. These steps contain only what
- * can be observed from outside the program.
+ * For each kind of hosted program, the function that applies a step to the node's row. A hosted program is a black box,
+ * so its steps contain only what can be observed from outside.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
@@ -367,7 +367,10 @@ const mayVoteOrPropose = (roles: readonly Role[]): boolean => roles.includes('ac
 
 // Message loss: the share of messages from and to each node that the current fault rules drop.
 
-/** Sets each node's `lossRatio`. Returns the loss ratio of the rules that apply to every link, from 0 to 1. */
+/**
+ * Sets each node's `lossRatio` from the rules for that node. Returns the loss ratio (0 to 1) of the rules for all
+ * links.
+ */
 function applyLossRatios(nodes: Iterable<MutableNode>, rules: readonly FaultRule[]): number {
   const wide = rules.filter((rule) => rule.types === null);
   for (const node of nodes) {

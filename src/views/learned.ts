@@ -72,8 +72,9 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients exit by themselves after their last value, as the course's programs do. If so, such an exit does
-     * not count their unacknowledged values as abandoned.
+     * Whether clients exit by themselves after their last value, as the course's programs do. Normally, the
+     * unacknowledged values of a client count as abandoned when it exits. With this flag, they do not if the client
+     * exits by itself.
      */
     private readonly mayEnd = false,
   ) {

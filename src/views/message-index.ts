@@ -42,8 +42,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // The message is at most `key.part` places after the step's first message. It may be closer, since a node's
-    // messages to itself use up part numbers but are not in the list. So search backwards.
+    // The message is at index `start + key.part` or earlier, so the search goes backwards from that index. It is
+    // earlier if the node also sent messages to itself: these get a part number, but are not in the list.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;

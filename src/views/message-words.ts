@@ -255,9 +255,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `${reason}${found === undefined ? '' : ` (${found})`}, so start all nodes with the same version of paxos-tui`;
 }
 
-/**
- * Returns the protocol's reason for ignoring a message, with the node id in its ballot replaced by the node's label.
- */
+/** Makes the protocol's reason for ignoring a message readable. For example, the ballot "1.0" becomes "1.p0". */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
   reason.replace(/^(prepare|accept|p1a|p2a) (\d+)\.(\d+)\b/, (_, type: string, round: string, node: string) => {
     const ballot = { round: Number(round), node: nodeId(Number(node)) };

@@ -79,8 +79,8 @@ type MessageOutcome = {
 };
 
 /**
- * A message's fate (delivered, lost, ...) may be reported before its send. At most this many such fates are kept until
- * the send is reported.
+ * The trace may say that a message was delivered or lost before it says that the message was sent. Such early outcomes
+ * wait for the sender's record. They are kept for at most this many messages.
  */
 const outcomesBeforeSendMax = 4_096;
 
@@ -258,8 +258,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The first copy that arrives or is lost settles the message's state. Later copies can only change it to
-  // 'duplicated'. That state stays, even when a copy is then delivered.
+  // The network may duplicate a message. The first copy that arrives or is lost settles the message's state. After
+  // that, the state can change only to 'duplicated'. A delivery never replaces the state 'duplicated'.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;

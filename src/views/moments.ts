@@ -69,6 +69,6 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/** Limits for the turning points and event log lines that the search keeps. It needs only the latest record's. */
+/** The search needs only the turning points and event log lines of the latest record, so these limits are small. */
 const turningPointsMax = 20;
 const linesMax = 100;

@@ -232,7 +232,7 @@ function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
 }
 
-/** Returns the number of values that a client was given to submit, or that a learner printed. */
+/** Returns the node's number of values: for a client, those it was given to submit; for a learner, those it printed. */
 export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
   const given = cluster.nodes.get(node)?.client?.invokedOperations;
   if (given !== undefined) return `${formatThousands(given)} given`;

@@ -15,8 +15,8 @@ import type { LogSettings } from '../paxos/log-settings.js';
 import type { Workload } from '../paxos/workload.js';
 
 /**
- * The state of a process. 'later': its planned start is still to come. 'unheard': unknown, since the node was started
- * by hand and does not report.
+ * The state of a process. 'later' means that the node is planned to start later. 'unheard' means that the state is
+ * unknown: the node was started by hand, and does not report to the dashboard.
  */
 export type ProcessState = 'later' | 'starting' | 'up' | 'paused' | 'stopped' | 'killed' | 'crashed' | 'unheard';
 

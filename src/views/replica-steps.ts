@@ -43,8 +43,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of configurations that are kept. This is enough, since a configuration takes effect soon: one window of slots
- * after the command that created it.
+ * Number of configurations that are kept. A few are enough, since a new configuration takes effect soon: a change in
+ * slot s applies from slot s + `window` on.
  */
 const configurationsMax = 16;
 
@@ -226,7 +226,7 @@ export class LogClusterFold implements LogClusterView {
         for (const each of record.records) this.#foldPersist(node, replica, each);
         break;
       case 'log-round':
-        break; // The row gets the round from the 'scout' effect instead.
+        break; // Nothing to do: the 'scout' effect carries the same round.
     }
   }
 
@@ -247,7 +247,7 @@ export class LogClusterFold implements LogClusterView {
   }
 
   #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
-    // The pre-empted ballot is older than the node's current one, so the node has already given it up.
+    // Ignores the pre-emption of an old ballot: the node has already moved on to a higher ballot.
     if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
     this.#stepDown(node, replica);
   }

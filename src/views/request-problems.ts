@@ -113,8 +113,8 @@ export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash
 }
 
 /**
- * Returns the names of the messages on which `node` can be made to crash at this crash point. If `node` is null,
- * returns the names for all nodes.
+ * Returns the names of the messages that can trigger a planned crash of `node` at this crash point. If `node` is null,
+ * returns the names of all messages of the protocol.
  */
 export function messageNamesForCrash(
   configuration: ClusterLayout,

@@ -55,8 +55,8 @@ type SpreadingValue = {
 };
 
 /**
- * Whether the record shows a fault that tests the programs. A kill counts only once the program restarts, since every
- * run ends by killing all programs.
+ * Whether the record shows a fault that puts the hosted programs to the test. Every run ends by killing all programs,
+ * so a kill alone does not count. The restart after a kill counts instead.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||

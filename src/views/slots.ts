@@ -218,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // A configuration is announced long before the slot in which it takes effect. So only a proposal or a decision
-    // moves `last` forward.
+    // Only a proposal or a decision moves `last` forward. A new configuration does not, since it is announced long
+    // before the replicated log reaches its first slot.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

@@ -132,8 +132,8 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   /**
-   * Processes a client's counters, which replace its steps at the coarser trace levels. They are totals since the start
-   * of the incarnation.
+   * Processes a client's counts. If the trace level is not `steps`, clients report counts instead of steps. The counts
+   * are totals since the client's last start.
    */
   #foldCounts({ node, incarnation, invoked, answered, latencies, atMs }: ActivityCountsRecord): void {
     const known = this.totals.get(node);

@@ -48,8 +48,8 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
 
 /**
- * Whether the timer is a periodic resend. Each tick resends only messages that were sent before the previous tick, so a
- * new message may wait for two ticks.
+ * Whether the timer is a periodic resend. A tick resends only messages that were already sent at the previous tick. So
+ * a new message may wait two ticks for its first resend.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';

@@ -56,7 +56,7 @@ export function searchByWords<Item extends object>(
   return { items: found, fits: best.share >= fittingShareMin };
 }
 
-/** Items that match a smaller share of the query are left out: they match only words such as "what". */
+/** Minimum share of the query that an item must match. Items below it match only filler words such as "what". */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
 const scoreShareMin = 0.3;

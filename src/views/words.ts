@@ -37,8 +37,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
 }
 
 /**
- * Says why a membership change is not complete. The nodes in `lacking` still need the log, and the nodes in `leaving`
- * must keep running until they have it.
+ * Says why a membership change is not complete. The nodes in `lacking` do not have the whole replicated log yet. Until
+ * they do, the nodes in `leaving` must keep running.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const what =

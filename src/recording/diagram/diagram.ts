@@ -70,7 +70,7 @@ export type Diagram = {
   readonly ballotText: BallotFormatter;
 };
 
-/** Number of turning points that are kept. They are read after each event, so the limit only has to cover one event. */
+/** Number of turning points that are kept. They are read after every event, so only the latest event's must fit. */
 const turningPointsPerEventMax = 100;
 
 /** Creates the diagram. `records` begins with the first record of the run. */
@@ -310,8 +310,8 @@ export class TimeWindowRecords {
   readonly #lookBackLength: number;
 
   /**
-   * `isEnough` is called if the time window has many records. It returns true if more records would make the diagram
-   * too large.
+   * When the time window has many records, `isEnough` decides whether reading stops. It returns true if more records
+   * would make the diagram too large.
    */
   constructor(
     private readonly window: Pick<DiagramSelection, 'fromMs' | 'toMs'>,

@@ -358,7 +358,7 @@ function boxElements({ moments, arrows }: Diagram, layout: SvgLayout): readonly 
   return moments.flatMap(({ node, marks }, index) => {
     const at = { x: layout.nodeX(node), y: layout.momentY(index) };
     if (marks.length > 0) return [boxElement(marks, at.x, at.y)];
-    // A message that was lost on its way to this node is not an event of the node, so it gets no dot on the lifeline.
+    // If the moment only marks the loss of a message, the node itself did nothing. So its lifeline gets no dot.
     return touched.has(index) ? [element('circle', { cx: at.x, cy: at.y, r: 2.5, fill: colours.ink })] : [];
   });
 }

@@ -254,10 +254,7 @@ export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: Messag
   return ` (${state}${stateDetail === '' ? '' : `: ${stateDetail}`})`;
 }
 
-/**
- * An example of a filter that names existing nodes: "a3, 1.p0 or decree 0", "r0, 1.r0 or slot 0", "n0 or text from a
- * message".
- */
+/** Returns example filters that name nodes of this run, such as "a3, 1.p0 or decree 0". */
 export function filterExample(facts: RunFacts): string {
   const labelWith = (...roles: readonly Role[]): string =>
     nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';

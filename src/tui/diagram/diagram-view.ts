@@ -210,8 +210,8 @@ export type DiagramLine = {
 
 const timeColumnWidth = 9;
 /**
- * Maximum share of the width that lifelines take: `folded` by default, and `open` once the user has asked for a column
- * for every node.
+ * Maximum share of the width for the lifelines. `folded` is the default. `open` applies once the user has asked for one
+ * column per node.
  */
 const lifelinesWidthRatioMax = { folded: 0.55, open: 0.75 } as const;
 /** Preferred share of the width for the lifelines. If all columns fit into it, the sentences get the rest. */

@@ -79,7 +79,7 @@ function faultInForceRows(
     fault.type === 'links' && fault.effect.kind === 'hold' ? countMessagesHeldBy(fault, facts.heldMessages) : 0;
   const sentence = `${faultSentence(fault, names)}${waiting === 0 ? '' : ` (${waiting} waiting)`}`;
   const command = faultCommandText(fault, names);
-  // A partition is described by the same text that the user types to set it, so this text is shown only once.
+  // For a partition, the description and the command are the same text, which is shown only once.
   const words = command === sentence ? '' : command;
   const columns = itemColumns(screenColumns);
   if (widthOf(sentence) + widthOf(words) + 3 <= columns) {

@@ -81,8 +81,8 @@ export function pendingFaultsAfter(
 }
 
 /**
- * Whether the records already show the faults of this dashboard's last request. If so, any later change comes from
- * another user.
+ * Whether the trace already shows the faults that this dashboard requested last. From then on, any change of the faults
+ * must come from another user.
  */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);

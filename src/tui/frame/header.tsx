@@ -183,8 +183,8 @@ function elapsedText(elapsedMs: number): string {
 }
 
 /**
- * The header mentions a node whose trace records are overdue by this time. Workers send their records at least every 50
- * ms, so such a node is paused or broken.
+ * If a node's trace records are overdue by this time, the header says so. Workers send records at least every 50 ms, so
+ * the node must be paused or broken.
  */
 const verdictDelayMaxMs = 1_500;
 
@@ -195,8 +195,8 @@ const verdictDelayMaxMs = 1_500;
 const electionGraceMs = 10_000;
 
 /**
- * Whether the checker has waited so long for a node's trace records that the header mentions it. Later events cannot be
- * checked until these records arrive.
+ * Whether a node's trace records are so overdue that the header should say so. The checker cannot check later events
+ * until these records arrive.
  */
 function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
   return verdict.pendingSinceMs !== null && elapsedMs - verdict.pendingSinceMs > verdictDelayMaxMs;

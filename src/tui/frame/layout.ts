@@ -55,8 +55,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen. `voterCount` is the number of proposers and acceptors. If there is little room, learners and
- * clients are the first to shrink from a row to a small cell, since the voters' ballots matter most.
+ * Divides the screen. `voterCount` is the number of proposers and acceptors. Their ballots matter most, so they keep
+ * their full rows longest. If room is short, learners and clients shrink to small cells first.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;

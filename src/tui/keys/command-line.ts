@@ -245,8 +245,8 @@ export function commandUsageFor(text: string): string {
 }
 
 /**
- * The `:` commands that do the same as a key. Each has the key's effect, and a check that returns why the command is
- * refused now, or null.
+ * The `:` commands that do the same as a key. Each entry has the key's effect and a check. The check returns the reason
+ * why the command cannot run now, or null if it can.
  */
 const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = new Map([
   ['faults', [openList('faults'), requiresOpenRun]],

@@ -123,8 +123,8 @@ export function showCertificate(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Returns the decree that a certificate should explain. Returns null on the page of a violation; the certificate then
- * explains the decree in which two values were decided.
+ * Returns the decree that a certificate should explain. On the page of a violation, returns null, which stands for the
+ * decree with two decided values.
  */
 function decreeToExplain(state: State, facts: RunFacts): Decree | null {
   if (state.overlay?.type === 'violation') return null;
@@ -153,8 +153,8 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 }
 
 /**
- * Returns the reason why a slot cannot be explained, or null. An old slot that the slot list has dropped is not
- * refused, since the timeline may still have its events.
+ * Returns the reason why a slot cannot be explained, or null if it can. The list of slots drops old slots, but the
+ * timeline may still have their events. So a dropped slot is never refused.
  */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {

@@ -341,8 +341,11 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
 }
 
 /**
- * Completes a fault command: the crash point and the message type after "crash NODE", and the message type after "hold"
- * or "of". Returns null where the name of a node comes next.
+ * Returns completions for the next word of a fault command:
+ * - After "crash NODE": the crash points. After the crash point: the message types.
+ * - After "of": the message types. After "hold": the message types and the nodes.
+ *
+ * Returns null in all other places, where a node's name comes next.
  */
 function faultWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] | null {
   const configuration = facts.cluster.preset?.configuration;

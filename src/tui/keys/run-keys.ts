@@ -266,8 +266,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
     return { state: withFooterNotice(state, 'To leave a lecture, quit with q.', 'info'), commands: [] };
-  // In the tour and in challenges, users often restart a step or go to the next one. So opening a target from there
-  // does not warn about unsaved moves.
+  // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about
+  // unsaved moves when they open something else.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {
@@ -284,9 +284,11 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the next or previous target of the same kind, for the keys `]` and `[`. The order is that of a section of the
- * home screen. If several sections list the running target, the section from which the user opened it is used. Failing
- * that, the last of them is used, since only that one lists all steps of the tour.
+ * Returns the next or previous target of the same kind, for the keys `]` and `[`. The keys move through one section of
+ * the home screen.
+ *
+ * Several sections may list the running target. The keys then prefer the section from which the user opened it.
+ * Otherwise they use the last of these sections, since only the last section lists all steps of the tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

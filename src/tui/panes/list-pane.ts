@@ -124,8 +124,8 @@ export function listTitleParts(
 }
 
 /**
- * Formats the number of items, with a note if older items may be missing. The count is complete once a filter has
- * searched the whole run.
+ * Formats the number of items, with a note if older items may be missing. With a filter, the whole run is searched, so
+ * the count is complete once that search has finished.
  */
 export function listCountText(
   { itemNoun, matchCount, droppedCount, olderItems }: ListView,

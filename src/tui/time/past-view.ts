@@ -33,8 +33,8 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state after the past event that the screen shows; null while it shows the present. The event differs from
-   * `requestedEvent` if the timeline does not have that event.
+   * The state after the past event that the screen shows; null while the screen shows the present. If the timeline does
+   * not have `requestedEvent`, this is the state after the nearest event that it has.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -153,8 +153,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
 }
 
 /**
- * Describes the event in the words of the diagram. It omits that a value was chosen, since another line of the header
- * already says so.
+ * Describes the event in the words of the diagram. In single-decree Paxos, the text does not say that a value was
+ * chosen, since another line of the header already says so.
  */
 function momentText(
   { event, messages, turns }: ShownMoment,

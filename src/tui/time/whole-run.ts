@@ -97,7 +97,8 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The first slice ends after one event, since computing the state at the start of the search may already take long.
+  // Before it yields its first item, the search must compute the state at its starting event, which may take long. So
+  // the first time slice ends after one item.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;

@@ -60,7 +60,7 @@ const noMessagesHint = ({ playState }: TourScreenState): string | null =>
     ? 'No message is in flight. Press u to undo the last move, or S to begin again.'
     : null;
 
-/** Returns the hint that no message is in flight, but only after Cal has proposed; else null. */
+/** Like `noMessagesHint`, but returns null until Cal has proposed. */
 const noMessagesHintForCal = (seen: TourScreenState): string | null =>
   findFriend(seen, 'Cal')?.ballotProgress === null ? null : noMessagesHint(seen);
 

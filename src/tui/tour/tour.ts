@@ -87,7 +87,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
     return withScreenSize({ ...state, tour: null, reachedTourSteps }, state.columns, state.rows + state.tourRows);
   }
   const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
-  // The task names keys that assume the initial focus and panes, so these are reset.
+  // The step's task tells the student which keys to press. These keys work only with the initial focus and panes, so
+  // both are reset.
   const fresh: State = {
     ...state,
     tour,
@@ -99,8 +100,9 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step, with the film (the value to propose) that the student chose for Amy. The choice is
- * ignored if another node of the tour proposes the same film, since the two proposals would look alike.
+ * Returns the next or previous step of the tour. In the first step, the student chooses the film (the value) that Amy
+ * proposes, and later steps keep this film. A film that another node of the tour proposes is not kept, since the two
+ * proposals would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,

@@ -44,8 +44,8 @@ const separateColumnsMax = 3;
 /** Roles whose nodes may share a column. Acceptors and replicas keep their own columns as long as there is room. */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * The roles to fold into shared columns when the user wants one column per node and the diagram is too wide. The sets
- * are tried in order until the columns fit.
+ * The user may ask for one column per node, but these columns may not fit. Then the nodes of some roles must share a
+ * column. These sets of roles are tried in order, until the columns fit.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;

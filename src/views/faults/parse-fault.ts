@@ -45,7 +45,7 @@ export const faultUsage: readonly string[] = [
 const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
 const delayMaxMs = 60_000;
 
-/** Parses a fault. `crashOf` returns an example of a crash of a node for error messages: "a3 before-persist accept". */
+/** Parses a fault. Error messages use `crashOf`, which returns an example such as "a3 before-persist accept". */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));
   switch (verb) {

@@ -168,8 +168,8 @@ function receivedDecisionText(
 }
 
 /**
- * Returns the sentence for a client that submits a value although it has already learned the decision. The answer only
- * repeats that decision.
+ * Returns the sentence for a late answer to a client. The client had already learned the decision when it submitted its
+ * value, so the answer only repeats that decision.
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -350,8 +350,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. A step that persists it sends it for the first time. A step that
- * does not persist it usually resends it, but a broken node may never persist at all. So `voteTracker` is asked, too.
+ * Whether the node is resending this promise or vote. A correct node persists it in the step that first sends it, so a
+ * step that persists nothing is a resend. But a broken node may never persist. So `voteTracker` also checks whether the
+ * node has sent the message before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

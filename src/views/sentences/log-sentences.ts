@@ -339,8 +339,8 @@ const snapshotText = ({
 // Sentences about protocol events and counts. Nodes report these instead of steps at the coarser trace levels.
 
 /**
- * Describes protocol events. Proposing, accepting and applying slots is at level debug, since there are many slots and
- * the events omit their values.
+ * Describes protocol events. Sentences about proposed, accepted and applied slots have level debug: there are many
+ * slots, and these events do not contain the slots' values.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

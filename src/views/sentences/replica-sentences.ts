@@ -191,7 +191,7 @@ function clientReplySentence(
   );
 }
 
-/** Describes the answer to a read. Only a leader's first such sentence explains why it may answer. */
+/** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, logTracker }: LogSentenceContext): Sentence {
   const state = index === 0 ? 'using the initial state' : `using the state after slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
