@@ -47,7 +47,7 @@ export class DashboardReporting {
    * record contains the state.
    */
   #hasStarted = false;
-  /** Fake `boot` inputs that only carry a state dump to a dashboard. The node never processes them. */
+  /** The fake `boot` inputs that we created to send the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
   /**
    * The boot input of the state dump that the current dashboard waits for. Reports of steps begin as soon as the worker
@@ -99,7 +99,8 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // Reporting begins only with the dump made for the current dashboard, not with one left from an earlier dashboard.
+    // A state dump made for an earlier dashboard may still arrive here. Only the current dashboard's dump starts the
+    // reporting.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;
@@ -219,8 +220,8 @@ export class DashboardLink {
   /** The records for the hub; null until a hub has accepted this node. */
   #outbox: RecordOutbox | null = null;
   /**
-   * Unusable discovery files: maps each path to the file's `discoveryFileStamp` when it was read. The file is ignored
-   * until that stamp changes, as it does on every write.
+   * Discovery files that we read and could not use. Maps each path to the `discoveryFileStamp` that the file had then.
+   * We skip the file until its stamp changes, which happens on every write.
    */
   readonly #rejectedFiles = new Map<string, string>();
   #timer: NodeJS.Timeout | null = null;

@@ -47,8 +47,7 @@ export function recordRunningApp(places: ReplicaAddresses, app: AppName): () => 
 }
 
 /**
- * Returns `cluster` with its app set to the one that the replicas on this host run. If none is running, the app is
- * unchanged.
+ * Returns `cluster` with the app that this host's running replicas use. If no replica runs here, keeps the given app.
  */
 export function withRunningApp<Cluster extends ReplicaAddresses & { readonly logSettings: LogSettings }>(
   cluster: Cluster,

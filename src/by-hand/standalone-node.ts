@@ -31,7 +31,7 @@ import { randomBytes } from '../node/files.js';
 /** The UDP port of each replica, in the order of the replicas' ids. */
 type ReplicaPorts = readonly { readonly node: NodeId; readonly port: number }[];
 
-/** The node's state machine must have been created with the configuration from `standaloneLayout`. */
+/** Options for a node that is started by hand. Create its state machine with the layout from `standaloneLayout`. */
 export type StandaloneNodeOptions = StandaloneOptions & {
   readonly logSettings: LogSettings;
   readonly ports: ReplicaPorts;
@@ -219,8 +219,8 @@ async function openHostSocket(
 }
 
 /**
- * Explains that the configuration file puts this replica id on another host. The user has usually copied that host's
- * command line, so the text suggests the id that belongs to this host.
+ * Returns advice for a user who starts a replica on the wrong host, according to the configuration file. Usually the
+ * user has copied another host's command line. So the advice suggests the replica id that the file gives this host.
  */
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
@@ -421,7 +421,8 @@ class DuplicateIdCheck {
   #found: (isThere: boolean) => void = () => {};
 
   constructor(cluster: string, replica: number) {
-    // `process` is a random id. Port forwarding can send our own query back to us, and this id lets us ignore it.
+    // With port forwarding, our own query can come back to us. The random id in `process` lets us recognise and ignore
+    // that query.
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 

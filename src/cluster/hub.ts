@@ -23,8 +23,8 @@ export type WorkerLink = {
   end(): void;
   receivedFrameCount(): number;
   /**
-   * Resolves once the hub has passed on everything that the worker sent: to true if the worker closed the connection
-   * normally, else to false.
+   * Resolves once the hub has passed on everything that the worker sent. The result is true if the worker closed the
+   * connection normally.
    */
   readonly closedNormally: Promise<boolean>;
 };

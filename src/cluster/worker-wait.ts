@@ -17,8 +17,8 @@ export type WorkerWaitOptions = {
 const checkIntervalMs = 5_000;
 const startTimeoutMs = 15_000;
 /**
- * A process counts as making progress if it uses at least this many processor ticks between two checks. The limit is
- * above 1, since even an idle process uses a tick now and then.
+ * A process is making progress if it uses at least this many processor ticks between two checks. One tick would prove
+ * nothing, since even an idle process uses a tick now and then.
  */
 const progressTicksMin = 5;
 /** Time limit if progress cannot be measured. */

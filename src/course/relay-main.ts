@@ -47,9 +47,9 @@ const pollIntervalMs = 40;
 /** Time after which a program is assumed to listen, on systems that do not report it. */
 const assumedStartDurationMs = 1_500;
 /**
- * Limits for the unread datagrams that the relay puts into a program's socket. The socket holds about 200 small
- * datagrams, and the relay's bursts, which are larger than a program's, could overflow it. With these limits, a program
- * loses datagrams only if it stops reading.
+ * Limits on the unread datagrams in a program's socket. A socket holds about 200 small datagrams. The relay sends in
+ * larger bursts than a program does, so without limits it could overflow the socket. With them, a program loses
+ * datagrams only if it stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
@@ -64,8 +64,9 @@ const proxyPorts = new Set<number>();
 let isCapacityCheckScheduled = false;
 
 /**
- * Sockets that share a port with a program, inherited from a Perl script. Programs share ports with SO_REUSEADDR or
- * SO_REUSEPORT, and Node.js 20 can set only the first (see relay.ts).
+ * File descriptors of the sockets that share a port with a program, by address. Sharing a port may need SO_REUSEPORT as
+ * well as SO_REUSEADDR, and Node.js 20 cannot set SO_REUSEPORT. So a Perl script opens these sockets, and this process
+ * inherits them (see relay.ts).
  */
 const inheritedSockets = new Map(
   process.argv.slice(2).map((word): [string, number] => {
@@ -107,8 +108,9 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
     if (proxyPorts.has(port)) return; // The relay itself has sent this datagram.
-    // The sender is usually the program that owns this group. But another program may have learned the address from a
-    // message, so the source port is checked first.
+    // Each program has its own multicast group, so the sender is usually the owner of this group. But another program
+    // may have read the group's address in a message and sent to it. So we first try to identify the sender by its
+    // port.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);

@@ -259,8 +259,8 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // If the program is paxos-tui's own implementation, it derives its cluster id from this run name. It cannot use
-      // the multicast groups as usual, since here each program is given different ones.
+      // Only paxos-tui's own implementation reads PAXOS_RUN, to derive its cluster id. Normally it derives the id from
+      // the multicast groups. That would fail here, since each program gets different groups.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -457,8 +457,8 @@ class CourseSession {
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // A learner that has printed one line per submitted value but still lacks a value has printed a wrong one. Waiting
-    // longer would not help.
+    // Stops waiting once every learner has printed as many lines as there are submitted values. If a value is still
+    // missing then, the learner has printed a wrong line, and more time would not help.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =

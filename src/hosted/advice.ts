@@ -7,8 +7,8 @@ import { truncateText } from './program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words.js';
 
 /**
- * Whether the current faults can explain an unanswered request. Partial loss and delays that apply to all links equally
- * do not count, since a program must cope with them.
+ * Whether the current faults can explain an unanswered request. A program must cope with delays and with the loss of
+ * some messages. So those faults do not count if they affect all links equally.
  */
 export function mayFaultsBlockRequests(
   { rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>,

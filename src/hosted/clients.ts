@@ -41,8 +41,8 @@ type HostedClientOptions = {
   readonly traceReporter: TraceReporter;
   readonly send: (hostedEnvelope: HostedEnvelope) => void;
   /**
-   * Called when a request times out. `isBehind` means that the program lags one request behind: it answered the
-   * previous request only after receiving this one.
+   * Called when a request times out. `isBehind` is true if the program seems to answer one request late: its answer to
+   * the previous request came only after we had sent this request.
    */
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */

@@ -21,7 +21,7 @@ export type HostedRunOptions = {
   readonly readProcessorTimes?: () => ProcessorTimes | null;
 };
 
-/** How often to check whether a slow program is still starting up, at most `slowStartPollsMax` times. */
+/** Interval between checks whether a slow program is still starting up. */
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**

@@ -83,8 +83,9 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Returns the share of processor time that other software took from the hosted programs, from 0 to 1. It is the other
- * software's time minus the idle time: while processors were idle, the programs could have run on those.
+ * Returns the share of processor time, from 0 to 1, that other software took away from the hosted programs. Idle time
+ * is subtracted, since the programs could have used it. For example, if other software used 60% and 10% was idle, the
+ * result is 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;

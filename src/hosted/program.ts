@@ -215,7 +215,8 @@ export class Program {
   }
 
   async #waitForExit(): Promise<ProgramExit> {
-    // The result of execa waits for the end of the output, too, which a child of the program may keep open.
+    // Listens for the 'exit' event as well as for execa's promise. That promise also waits until the output is closed,
+    // and a child of the program may keep the output open.
     const exit = await new Promise<ProgramExit>((resolve) => {
       void this.#child.then(({ code, cause }) => {
         if (this.pid === 0) this.startFailure = code === 'ENOENT' ? 'there is no such program' : errorReason(cause);

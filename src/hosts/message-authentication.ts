@@ -55,16 +55,16 @@ type SenderState = {
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
-   * When this sender was last used, as a count of the datagrams from all senders. If there are too many senders, the
-   * least recently used one is forgotten.
+   * When this sender's latest datagram arrived. The "time" is a counter that datagrams from all senders increment. If
+   * there are too many senders, the one with the lowest value is forgotten.
    */
   lastUsed: number;
 };
 
 type VerifiedDatagram = {
   /**
-   * The sender's start id. All datagrams of one sender yield the same Buffer object for as long as we remember that
-   * sender, so start ids can be compared with `===`.
+   * The sender's start id. Start ids can be compared with `===`: while we remember a sender, all its datagrams get the
+   * same Buffer object here.
    */
   readonly incarnationId: Buffer;
   /**
@@ -172,8 +172,8 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Returns the sender's start id if the datagram only asks for the receiver's start id; else null. The authentication
- * tag is not checked, so that even a node with the wrong key gets an answer.
+ * Checks whether the datagram is just a request for our start id. If so, returns the sender's start id; otherwise null.
+ * Does not check the authentication tag, so that even a node with the wrong key gets an answer.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =
@@ -183,7 +183,10 @@ export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   return isQuestion ? bytes.subarray(authenticatedDataOffset, sequenceNumberOffset) : null;
 }
 
-/** Computes a datagram's authentication tag. It covers the bytes of `datagram` after the tag field, then `further`. */
+/**
+ * Computes a datagram's authentication tag. The input is the part of `datagram` that follows the tag field, with the
+ * buffers in `further` appended.
+ */
 function datagramMac(key: Uint8Array, datagram: Buffer, ...further: readonly Uint8Array[]): Uint8Array {
   datagram.copy(
     nonceBuffer,

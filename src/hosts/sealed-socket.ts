@@ -97,7 +97,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  /** `turn` selects the entry of `peers` to reuse next when it is full. `received` counts the datagrams received. */
+  /** When `peers` is full, its entries are reused round-robin, counted by `turn`. `received` counts datagrams. */
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -200,8 +200,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The sender does not know this node's current start id, so we send it that id. A datagram addressed to an
-      // earlier start of this node is also reported as refused.
+      // The sender does not know our current start id, so we send it. If the datagram names a start id from before our
+      // restart, we also report the datagram as refused.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

@@ -7,9 +7,9 @@ export type GroupSubscription = {
   /** The node id that stands for the group in datagrams. */
   readonly groupNodeId: NodeId;
   /**
-   * Returns this node's index among the receivers of a multicast from `sender`. The index identifies this node's copy
-   * of the message. The group's configured nodes, except the sender, are numbered from 0. A node that is not configured
-   * gets 0.
+   * Returns the number that identifies this node's copy of a multicast from `sender`. Copies are numbered from 0 in the
+   * order of the group's nodes, skipping the sender. For example, if the group is A, B, C and B sends, then A gets copy
+   * 0 and C gets copy 1. A node that the configuration does not list gets 0.
    */
   placeAmongReceiversOf(sender: NodeId): number;
 };

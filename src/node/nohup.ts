@@ -1,10 +1,9 @@
 /**
- * Decides whether the program should ignore SIGHUP, as it must under `nohup`. It cannot inherit that setting, since
- * Node.js resets every signal to its default action at startup.
- *
- * So the program looks for signs of `nohup` in the environment: `$_`, which most shells set but `sh` and `env` do not,
- * and PAXOS_TUI_NOHUP, which our start scripts set. A program without a terminal ignores SIGHUP too, since it may be
- * running under a `nohup` that left no sign.
+ * Decides whether the program should ignore SIGHUP. `nohup` starts a program with SIGHUP ignored, but Node.js undoes
+ * that: it resets all signals at startup. So we ignore SIGHUP ourselves in three cases:
+ * - PAXOS_TUI_NOHUP is 1. Our start scripts set it.
+ * - The variable `$_` names `nohup`. Most shells set `$_`, but `sh` and `env` do not.
+ * - The program has no terminal. It might then run under `nohup` although neither variable shows it.
  */
 import { isatty } from 'node:tty';
 

@@ -60,7 +60,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // A checkpoint replaces all earlier records, including those still only in memory. This keeps `owed` bounded.
+      // `owed` holds the records that were reported as durable but not written yet. A checkpoint replaces all earlier
+      // records, so we drop them from `owed` too. This keeps the list bounded.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);

@@ -28,8 +28,11 @@ import type { SessionRequest } from '../schema/session.js';
 const parseNodeIdOrLabel = (word: string): string | number => (/^\d+$/.test(word) ? Number(word) : word);
 
 /**
- * The shape of a fault that can be written in two forms: as a text like in `:` commands ("p0 -> a3"), or as a YAML
- * mapping like in presets of the first release. `parse` converts the text to the mapping, or returns null.
+ * The shape of a fault that a preset can give in two forms:
+ * - a text, as in the dashboard's `:` commands ("p0 -> a3");
+ * - a YAML mapping, as in the first release.
+ *
+ * `parse` converts the text to the mapping. It returns null if the text is invalid.
  */
 function textOrSectionShape<Shape extends v.GenericSchema>(
   shape: Shape,

@@ -16,13 +16,13 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * The name of the hub's clock, and its reading when `atMs` is 0. Processes that share this clock use this field
-   * (machine-clock.ts).
+   * The hub's clock (machine-clock.ts). `zeroMs` is what that clock showed at the start of the run. A process that can
+   * read the same clock measures `atMs` from `zeroMs`.
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
-   * The wall-clock time at which `atMs` is 0, in milliseconds since 1970. Processes that do not share the hub's clock
-   * use this field, so their timestamps cannot prove the order of events.
+   * The wall-clock time of the start of the run, in milliseconds since 1970. A process that cannot read the hub's clock
+   * measures `atMs` from this time instead. Its timestamps then cannot prove the order of events.
    */
   readonly startedAtMs: number;
   /**

@@ -42,7 +42,7 @@ export const logRecordTable: LayoutTable<NonCheckpointRecord> = {
 };
 const logRecordCodec = createCodec<NonCheckpointRecord>(logRecordTable);
 
-/** The lowest code of a replicated log's records. Inside a checkpoint, each code is stored minus this number. */
+/** Record types of a replicated log have codes from this number up. A checkpoint stores `code - firstLogRecordCode`. */
 const firstLogRecordCode = 4;
 const logRecords: Encoding<readonly NonCheckpointRecord[]> = {
   write(writer, records) {

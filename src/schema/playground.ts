@@ -16,7 +16,7 @@ export type PlayNode = {
   /** Whether the user can ask the node to propose a value, directly or through another node. */
   readonly canRequestValue: boolean;
   readonly requestedValue: string | null;
-  /** The promised ballot as text; empty if there is none. The same goes for the two proposals below. */
+  /** The promised ballot as text, or '' if there is none. `acceptedProposal` and `decidedProposal` also use ''. */
   readonly promisedBallot: string;
   readonly acceptedProposal: string;
   readonly decidedProposal: string;
@@ -38,7 +38,7 @@ export type PlayBallotProgress = {
   readonly value: string;
 };
 
-/** A message that is in flight or held by its receiver. It comes with the scenario commands that act on it. */
+/** A message that is in flight, or that its receiver holds. Each `...Command` field is a scenario command for it. */
 export type PlayMessage = {
   readonly from: string;
   readonly to: string;

@@ -13,7 +13,7 @@ export function errorReason(error: unknown): string {
   return words ?? error.message;
 }
 
-/** Returns the reason together with the file or address, for a sentence that does not name it yet. */
+/** Like `errorReason`, but appends the file or address in parentheses. Use it if your message does not name them. */
 export function errorReasonWithPath(error: unknown): string {
   const { errno, path, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
   const place = path ?? (port === undefined ? address : `${address}:${port}`);

@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * Something that a worker or simulated node reports. A step record may also be a dump of the node's state, made when a
- * dashboard attaches.
+ * An event that a real or simulated node reports. Not every step record is a real step: when a dashboard attaches, the
+ * node sends its state in a step record.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -151,7 +151,7 @@ function createActivityCounter(self: NodeId) {
  */
 const pendingOperationsMax = 32_768;
 
-/** Stores the start times of operations in a ring buffer, indexed by their consecutive sequence numbers. */
+/** Creates a ring buffer for the start times of operations. An operation's sequence number determines its index. */
 function createOperationStartTimes() {
   let sequences = new Uint32Array(0);
   let timesMs = new Float64Array(0);
@@ -190,8 +190,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * The current streak of operations with the same latency. A streak is counted in one go, since operations often begin
-   * and end together.
+   * The latest latency, and how many operations in a row had it. Operations often begin and end together, so adding the
+   * whole streak to `counts` at once saves work.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

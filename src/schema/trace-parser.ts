@@ -311,7 +311,10 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
   };
 }
 
-/** Casts a parsed record to the type with branded ids. It fails to compile if schema and type differ otherwise. */
+/**
+ * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. The brands must be the only difference
+ * between the two types; otherwise this fails to compile.
+ */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,
 ): ReleasedRecord {

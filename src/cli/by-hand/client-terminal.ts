@@ -243,8 +243,9 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Does not poll while a request is pending, since that request might post the user's own chat message. Until the
-    // answer gives us that message's number, a poll could fetch the message and show it a second time.
+    // Does not poll while a request is pending. That request might post a chat message, and we learn the message's
+    // number only from the answer. A poll before that would not recognise the message as the user's own, and would show
+    // it again.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

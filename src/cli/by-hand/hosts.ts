@@ -186,7 +186,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      // Publishes the addresses of pods that are not ready, since replicas must find each other to become ready.
+      // Lets replicas look up pods that are not ready yet. A replica becomes ready only after it has found its peers.
       spec: { clusterIP: 'None', publishNotReadyAddresses: true, selector: labels, ports: servicePorts(ports) },
     },
     {

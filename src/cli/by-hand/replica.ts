@@ -200,7 +200,7 @@ export type ReplicaOutput = {
  */
 const slotsPerHistoryHash = 2;
 
-/** A replica that sends this many join requests but never answers the bootstrap probe causes a warning. */
+/** We warn about a replica that has sent this many join requests without answering our bootstrap probe. */
 const unansweredJoinsMax = 5;
 
 export function createReplicaOutput(self: NodeId): ReplicaOutput {
@@ -314,8 +314,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Describes the members. `isTold` is true if the replica got the member list from its disk or from another replica. If
- * false, it has just formed the cluster with the other members, so all of them must be running.
+ * Returns the line that lists the members. `isTold` means that the replica got the list from its disk or from another
+ * replica. Otherwise the replica has just helped to form the cluster, so it knows that all members are running.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

@@ -273,8 +273,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that recognises the operations of a generated workload. While a workload runs, every operation that
- * the user did not type belongs to it.
+ * Creates a filter that tells generated operations from typed ones. While a workload runs, an operation counts as
+ * generated unless the user typed it.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

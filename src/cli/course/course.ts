@@ -201,8 +201,9 @@ const refusalHints: { readonly [reason in DatagramRefusalReason]?: string } = {
 const replyTimeoutMs = 10_000;
 
 /**
- * Requests that a node resends until they are answered. A receiver with another version or other groups refuses them,
- * and logs that only in its own terminal. So the sender, too, warns when no answer comes.
+ * The replies that each request expects. A node resends these requests until it gets a reply, and warns if none comes.
+ * The warning matters if the receiver has another version or other multicast groups: the receiver then refuses the
+ * request, but says so only in its own terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: 'no acceptor answers' },

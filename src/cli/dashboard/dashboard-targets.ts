@@ -14,7 +14,7 @@ import { printNotice } from '../say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
-  /** Returns a preset's overrides (`key=value`), except pace and seed. The list is empty if `to` is not a preset. */
+  /** If `to` is a preset, returns its overrides (`key=value`) other than pace and seed. Otherwise returns []. */
   runOverridesOf(to: HomeTarget): readonly string[];
   /** Prints where recordings were saved. Returns `code`, or another exit code if a recording is incomplete. */
   reportRecordings(code: number): number;

@@ -197,8 +197,7 @@ export async function presetWithManualFaults(
   }
   const title = String(document.get('title'));
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
-  // The preset keeps the pace of the run. Faults are scheduled by time, so at another pace they would hit other
-  // messages.
+  // Saves the pace too. Faults are scheduled by time, so at a different pace they would hit different messages.
   const pace = clock.paceAt(earliest.atMs);
   document.set('pace', pace);
   if (pace !== 'full') document.set('headless', pace);

@@ -242,13 +242,13 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * An attempt still counts if the machine was busy for at most this long. That is too short for a program to suspect
- * that a peer has failed.
+ * A failed attempt still counts if other software kept the machine busy for at most this long. Such a short delay does
+ * not make a program suspect that a peer has failed.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;
 
-/** Returns the attempt that decides the test, or null if no attempt ran. */
+/** Runs attempts at a test until the result is final. Returns the last attempt, or null if no attempt ran. */
 export async function runWithRetries({
   runAttempt,
   isConclusiveCause,

@@ -97,9 +97,10 @@ function startCommandOf(submission: string): Pick<HostedRunPlan, 'command' | 'co
 }
 
 /**
- * Returns the path of each submission's program. If the submissions are folders, `bin` is the program's name in each
- * folder. Otherwise the shell has expanded a glob after --bin, so `bin` is the first program and `submissions` are the
- * remaining ones.
+ * Returns the path of each submission's program. There are two cases with --bin:
+ * - The submissions are folders. Then `bin` is the name of the program in each folder.
+ * - The user gave --bin a glob, and the shell expanded it. Then `bin` is the first program, and `submissions` are the
+ *   other programs.
  */
 export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
   if (bin === undefined) return submissions;

@@ -37,8 +37,12 @@ function figureOf(step: LectureStep, previous: LectureStep | undefined): Diagram
 }
 
 /**
- * Removes resent and duplicated messages, messages outside the protocol's phases, and messages never seen to arrive or
- * be lost. Then removes the diagram's moments and lifelines that are left empty.
+ * Simplifies a diagram. Removes these messages:
+ * - resends and duplicates;
+ * - messages that belong to no phase of the protocol;
+ * - messages for which the trace shows neither an arrival nor a loss.
+ *
+ * Then removes the moments and lifelines that have become empty.
  */
 function withoutResends(diagram: Diagram): Diagram {
   const sent = new Set<string>();

@@ -46,7 +46,10 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
   guide,
 });
 
-/** Returns a guide step for each scenario command that caused events. Its text begins with the preceding comments. */
+/**
+ * Returns a guide step for each scenario command that caused events. A step's text is the scenario's comments since the
+ * previous step, followed by a sentence about the command.
+ */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
   const outcomeOf = createOutcomeReader(trace);
@@ -67,8 +70,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
 }
 
 /**
- * Returns a function that summarises the events numbered `first + 1` to `last`. The summary names new leaders and
- * chosen values. If there are neither, it is the last event log line in that range.
+ * Returns a function that summarises the events from `first + 1` to `last`. The summary says who became leader and
+ * which values were chosen. If neither happened, the summary is the last line that these events added to the event log.
  */
 function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
   const turns = new TurningPointFold(Number.POSITIVE_INFINITY);

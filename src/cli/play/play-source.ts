@@ -13,8 +13,8 @@ import { locateScenario, readScenarioText, unknownScenarioText } from '../prove/
 export type PlayScriptResult =
   | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
   /**
-   * A scenario for a replicated log or a broadcast. It can be shown step by step, but not played by hand. `text` is the
-   * scenario with the output of each of its commands.
+   * A scenario for a replicated log or a broadcast. The user can step through it, but cannot make their own moves.
+   * `text` lists each scenario command with its output.
    */
   | {
       readonly ok: true;
@@ -35,8 +35,8 @@ const defaultNames = ['Amy', 'Ben', 'Cal', 'Dan', 'Eva', 'Fay', 'Gus', 'Hal', 'I
 const defaultAcceptors = 5;
 
 /**
- * Creates the script for free play, in which nodes are named after people. With 5 acceptors and 2 proposers, for
- * example, the first two nodes have both roles and the other three are only acceptors.
+ * Creates the script for free play, in which nodes are named after people. A node can have both roles. For example, 5
+ * acceptors and 2 proposers make five nodes: all are acceptors, and the first two are also proposers.
  */
 export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOptions): PlayScriptResult {
   const wanted = Math.max(acceptors ?? (names === undefined ? defaultAcceptors : 0), proposers ?? 0);

@@ -75,8 +75,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // The verdict keeps at least the first violation of each property. So a property without one there was never found
-  // violated.
+  // A property with no entry in `verdict.violations` gets this state. That list has a size limit, but the first
+  // violation of each property is always added. So a missing entry means that the checker found no violation.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

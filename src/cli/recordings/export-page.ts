@@ -37,7 +37,8 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // Suggests a window slightly below the limit, since some of its records may come later in the recording.
+    // Suggests an end time at 98% of the limit. Records are not strictly in time order, so a few records further on in
+    // the file may also fall before that time.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const reason = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

@@ -71,9 +71,9 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Tells the final shutdown of a run apart from nodes that a user stopped. Both appear as a series of stop requests, and
- * the shutdown is the series with which the recording ends. So records are held back from the start of each series,
- * until the recording ends or another series begins.
+ * Detects the final shutdown of a run. In a recording, the shutdown is a series of stop requests, but a user who stops
+ * nodes causes such a series too. Only the last series is the shutdown. So when a series begins, this class holds back
+ * the records until it knows whether another series follows.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
@@ -103,7 +103,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // The last series was the shutdown only if the recording is complete and the series is still held back.
+    // The last series of stop requests was the shutdown, with two exceptions: the recording is cut short, or so many
+    // records followed the series that they were already released.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

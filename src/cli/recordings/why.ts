@@ -87,7 +87,10 @@ class DecisionSearch {
     this.#last = decreeNumber(Math.max(this.#last, highestDecreeIn(record)));
   }
 
-  /** Adds an end record to a truncated recording. This does not affect the explanation of why nothing is decided. */
+  /**
+   * Passes a record to the certifier and the judge, but not to `#finalReason`. This is meant for the end record that we
+   * make up for a truncated recording: that record must not change the explanation of why nothing is decided.
+   */
   addMissingEndRecord(record: TraceRecord): void {
     this.#certifier.fold(record);
     this.#judge.fold(record);
@@ -103,7 +106,7 @@ class DecisionSearch {
   }
 }
 
-/** Returns the highest decree that this record opens, or the highest slot that it applies. */
+/** Returns the highest decree or slot number that the record opens or applies. Defaults to `firstDecree`. */
 function highestDecreeIn(record: TraceRecord): number {
   if (record.kind === 'decree') return record.decree;
   if (record.kind !== 'step') return firstDecree;

@@ -24,7 +24,7 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/** Checks the configuration file of a node that is started by hand. Returns why its kind is wrong, or null. */
+/** Checks that a node started by hand was given the `wanted` kind of file. Returns an error text if not, else null. */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;

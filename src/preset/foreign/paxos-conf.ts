@@ -32,7 +32,8 @@ const confKeys: readonly ConfKey[] = [...groupNames, ...optionalKeys];
 const roleAddressPattern = /^\s*(?:client|proposer|acceptor|learner)s?[\s=]+\d+\.\d+\.\d+\.\d+/im;
 
 /**
- * Whether the file is a paxos.conf. There a role is followed by an address, while in hosts.txt only a count follows.
+ * Whether the file is a paxos.conf, not a hosts.txt. In both, lines begin with a role. In paxos.conf an address follows
+ * the role; in hosts.txt only a count follows.
  */
 export const isPaxosConf = (text: string): boolean =>
   /^\s*(?:clients|proposers|acceptors|learners)\s(?!\s*\d+\s*(?:#.*)?$)/m.test(text) || roleAddressPattern.test(text);
