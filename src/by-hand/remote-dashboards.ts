@@ -69,8 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * How often a new dashboard asks the replicas whether the cluster already has one. It must keep asking, since a replica
- * forwards dashboard notices only to peers that recently sent it something.
+ * A new dashboard asks the replicas at this interval whether the cluster already has a dashboard. Asking once is not
+ * enough: a replica forwards another dashboard's notices only to peers that it has heard from recently.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
@@ -120,8 +120,8 @@ export class RemoteDashboards {
   }
 
   /**
-   * Returns the dashboard to which this node reports, or null once it has stopped sending notices. The node ignores
-   * other dashboards until then.
+   * Returns the dashboard to which this node reports, or null if that dashboard has stopped sending notices. While a
+   * dashboard is active, the node ignores all other dashboards.
    */
   findActiveDashboard(): DiscoveryRecord | null {
     return performance.now() - this.#heardAtMs < noticeLifetimeMs ? this.#discoveryRecord : null;

@@ -39,8 +39,8 @@ export function clusterIdOfGroups({ groups }: MulticastSettings): string {
 }
 
 /**
- * Derives a cluster id from the name of a run. This is for nodes behind a relay: each has different multicast groups,
- * so the groups cannot identify the cluster.
+ * Derives a cluster id from the name of a run. Normally the id comes from the multicast groups. But a relay gives each
+ * node different groups, so nodes that use a relay need this function.
  */
 export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
 

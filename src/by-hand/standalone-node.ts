@@ -324,8 +324,8 @@ function createPeerTracker(
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // If the sender is a client, replies with a greeting. From it the client sees that the configurations differ
-        // and can tell its user. Without a reply, it would wait forever.
+        // A client still gets a greeting in reply. The greeting shows the client that the configurations differ, so it
+        // can tell its user. Without a reply, the client would wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }
@@ -400,10 +400,10 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: detects a second process with the same replica id on another host. Each of the two would miss
-// some of the replica's messages. If the configuration file puts a replica on host A but it is started on host B, it
-// first asks A whether it already runs there. On a single host no check is needed, since the second process cannot bind
-// the port.
+// Duplicate-id check: detects a second process with the same replica id on another host. Two such processes would each
+// miss some of the replica's messages. Suppose the configuration file puts replica 1 on host A, but the user starts it
+// on host B. The new process then first asks host A whether replica 1 already runs on A. A single host needs no check,
+// since the second process cannot bind the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

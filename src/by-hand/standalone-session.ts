@@ -159,7 +159,8 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}: it does not have the cluster's key`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // The notice names our clock only on Linux. On other systems, the clock's name does not tell hosts apart.
+    // The notice includes our clock only on Linux. On other systems, different hosts have the same clock name, so a
+    // remote node could mistake our clock for its own.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());

@@ -11,8 +11,8 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // Stores the first error of standard output, since the stream does not keep it. An open run adds its own error
-  // listener, which shuts the run down and exits. If ours is the only listener, we exit here.
+  // Remembers the first error on standard output, since the stream does not keep it. During a run, a second listener
+  // handles the error: it shuts the run down and exits. Without that listener, we exit here.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     stdoutError ??= error;
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
@@ -77,8 +77,8 @@ export function exitAfterFlush(code: number): void {
 }
 
 /**
- * Exits after a write to standard output has failed. `codeUnread` is the exit code for a closed pipe, as in
- * `paxos-tui presets | head -n 1`.
+ * Exits after a write to standard output has failed. If the reader just closed the pipe, as in `paxos-tui presets |
+ * head -n 1`, the exit code is `codeUnread`.
  */
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);

@@ -15,7 +15,7 @@ export type RunOptions = {
   readonly record?: string;
   /** The app of a log: a built-in one, or a state machine of the user, whose file is already loaded. */
   readonly app?: AppName;
-  /** Who drops datagrams: the kernel if this is `kernel`, or this program if it is absent. */
+  /** Set to `kernel` to let the kernel drop datagrams. By default, this program drops them itself. */
   readonly netem?: string;
   readonly logLevel: SentenceLevel;
   readonly color: boolean;

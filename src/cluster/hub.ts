@@ -101,8 +101,8 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // Disconnects a viewer if its send buffer is empty, or has not changed since the last check (it has stopped
-        // reading). With an empty buffer nothing is lost, since the kernel still delivers the bytes that it holds.
+        // Disconnects a viewer in two cases. If its send buffer is empty, nothing is lost: the kernel still delivers
+        // the bytes that it holds. If the buffer has not changed since the last check, the viewer has stopped reading.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }

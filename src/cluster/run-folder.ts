@@ -42,8 +42,8 @@ export type RunFolder = {
  * The name of a run folder: the process id, the id of the running kernel and a random part. The process id is only for
  * the user, since processes in different containers may have the same id.
  *
- * Folders of version 0.1.0 have no kernel id in their names. That version removes any run folder whose process it
- * cannot see, but it does not recognise the newer names, so it leaves our folders alone.
+ * Version 0.1.0 used names without a kernel id. That version deletes a run folder if it cannot see the folder's
+ * process. Our folders are safe from this, because their names do not match its pattern.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';

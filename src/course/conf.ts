@@ -73,8 +73,8 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns the conventions of the course's 2025 edition. `conf` is the configuration file that its harness last wrote,
- * or null.
+ * Returns the conventions of the course's 2025 edition. `conf` is the text of the JSON configuration file, or null if
+ * the submission has no such file. The course's harness writes that file.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;

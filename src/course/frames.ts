@@ -31,8 +31,8 @@ export type RelayEvent =
   /** The node's process now listens to its group. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay could not bind the port that this process listens on. So datagrams that the process sends to its own role
-   * (one proposer to the proposers, say) are lost.
+   * The relay could not bind the port that this process listens on. So the relay misses the datagrams that the process
+   * sends to its own role. For example, a proposer's datagrams to the other proposers are lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** The system dropped datagrams, since the process did not read them in time. */

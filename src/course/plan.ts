@@ -18,7 +18,10 @@ export type CoursePlan = {
   /** Absolute path of the folder. The programs run in a copy of it. */
   readonly folder: string;
   readonly conventions: ProgramConventions;
-  /** Warnings about problems of the folder that were fixed in the copy in which the programs run. */
+  /**
+   * Warnings about the submission, such as a script that is not executable. The programs run in a copy of the
+   * submission's folder, where we fix these problems.
+   */
   readonly remarks: readonly string[];
   readonly acceptors: { readonly running: number; readonly max: number };
   readonly proposers: number;

@@ -23,8 +23,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 type RelayedProgram = ProgramAddress & {
   /**
-   * The socket that stands in for this program. The relay sends this program's datagrams to the other programs from it,
-   * and receives their replies on it.
+   * The relay's stand-in for this program. The relay forwards the program's datagrams through this socket. So the other
+   * programs see this socket as the sender, and their replies arrive here.
    */
   readonly proxySocket: Socket;
   /**
@@ -102,8 +102,8 @@ async function openSockets(addresses: readonly ProgramAddress[]): Promise<void> 
 async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise<Socket> {
   const fd = name === program.own ? inheritedSockets.get(relayAddressOf(program)) : undefined;
   const socket = await bindSocket(fd === undefined ? { address: program.group, port: program.ports[name] } : { fd });
-  // Joins on the default interface. Most programs specify no interface either, so the system picks the same one for
-  // them and for the relay.
+  // Joins the multicast group on the default network interface. Most programs do the same, so they and the relay end up
+  // on the same interface.
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
@@ -292,9 +292,9 @@ type UdpListener = {
 };
 
 /**
- * Options for a socket that shares its port with the programs' sockets. On Linux a program may use SO_REUSEADDR or
- * SO_REUSEPORT, so both are set. Node.js supports `reusePort` from version 22.12 on, and macOS refuses it for these
- * sockets.
+ * Options for a socket that shares its port with the programs' sockets. On Linux we set both SO_REUSEADDR and
+ * SO_REUSEPORT, since a program may use either. macOS refuses `reusePort` for these sockets, and Node.js supports it
+ * only from version 22.12 on.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -168,8 +168,8 @@ class CourseSession {
   }
 
   /**
-   * Ends the programs. After a finished run they get SIGTERM, as in the course's harness, so that child processes that
-   * survive it can be reported. Otherwise they are killed.
+   * Ends the programs. If the run has finished, sends SIGTERM as the course's harness does. We can then report any
+   * child process that survives the signal. If the run has not finished, kills the programs.
    */
   async #close(): Promise<void> {
     const { pkillPattern } = this.plan.conventions;

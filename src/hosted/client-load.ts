@@ -136,8 +136,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends `lastRequests`, for a workload that has no `finalRead`. They go only to the nodes in `able`, which serve
-   * requests, since a follower's refusal would prove nothing.
+   * Sends the workload's `lastRequests`; used if it has no `finalRead`. `able` lists the nodes that currently serve
+   * requests. Only they are asked, since a follower would just refuse, which proves nothing.
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;
@@ -147,7 +147,10 @@ export class ClientLoad {
     }
   }
 
-  /** Repeats the final read until all nodes agree in two rounds in a row, or no answer has changed for a while. */
+  /**
+   * Repeats the final read on all nodes. Stops when they all give the same answer twice in a row, or when the answers
+   * have not changed for a while.
+   */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;
     const beganMs = run.loadAdjustedTimeMs();

@@ -59,8 +59,9 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * Id of the last request that timed out; 0 if the program had other traffic while it waited. If its answer arrives
-   * while the next request is pending, the program lags one request behind.
+   * Id of the last request that timed out. If its answer arrives during the next request, the program answers one
+   * request late. The id is 0 if the program sent or received other messages before the timeout, since we cannot tell
+   * then.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -152,8 +153,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs print an answer only when their next message arrives. We can detect this only if the program sent
-    // and received nothing else while this request waited.
+    // Some programs print an answer only when they receive their next message. We can detect this only if this request
+    // was the program's only traffic before the timeout.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

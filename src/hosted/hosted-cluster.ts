@@ -119,8 +119,8 @@ function handleRequest<Node extends ProgramNode>(
 }
 
 /**
- * Returns the error for a request that needs a process but names a node without one. Clients and services run inside
- * paxos-tui itself.
+ * Returns the error text when a request such as `restart` names a node without a process. Clients and services have no
+ * process, since they run inside paxos-tui.
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)

@@ -14,7 +14,7 @@ export type ProcessorTimes = {
   readonly ownProcessesMs: number;
 };
 
-/** Other software counts as keeping the machine busy if it takes at least this share of the processor time. */
+/** The machine counts as busy if other software takes more than this share of the processor time. */
 const busyProcessorShareMin = 0.5;
 /** Minimum speed of the clock, so that no timeout takes more than twice as long. */
 const clockSpeedMin = 0.5;
@@ -91,8 +91,8 @@ function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): nu
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // The total of our processes can decrease: it loses the time of a process that exits without its parent waiting for
-  // it.
+  // `ownProcessesMs` can decrease. If a process exits and its parent does not wait for it, its processor time drops out
+  // of the sum.
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }

@@ -71,8 +71,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // `bursts` refers to rules by their index in the list for messages between programs. Client messages use a shorter
-    // list, for which these indexes would be wrong, so they get no loss bursts.
+    // Client messages get no loss bursts. `bursts` identifies rules by their index in `faultSettings`. Client messages
+    // use a shorter list of rules, in which those indexes would be wrong.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

@@ -19,8 +19,8 @@ const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;
 
 /**
- * Matches the lines of stack traces, and the text that language runtimes print after them. These lines are not the
- * error message, which is printed above them.
+ * Patterns for lines that are not the error message of a crash: stack frames, and the text that a runtime prints after
+ * the stack trace. The error message is above these lines.
  */
 const stackFramePatterns: readonly RegExp[] = [
   /^\s+at\s/, // Java, Node, Rust

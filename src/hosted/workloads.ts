@@ -178,7 +178,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** At the end of the run, this many of the most recently retired keys are read again. */
+/** A key is replaced after `writesPerKeyMax` writes. The final read also covers this many older keys. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

@@ -50,8 +50,8 @@ type SenderState = {
   readonly incarnationId: Buffer;
   readonly key: Uint8Array;
   /**
-   * Ring buffer of the latest sequence numbers received, indexed by the number modulo the window size. Each entry is
-   * the number plus one, so that 0 means empty.
+   * The sequence numbers received most recently, in a ring buffer. Number n is stored as n + 1 at index `n %
+   * replayWindow`, so 0 marks an empty entry.
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
@@ -68,8 +68,10 @@ type VerifiedDatagram = {
    */
   readonly incarnationId: Buffer;
   /**
-   * Which start of the receiving process the datagram is addressed to: 'this' one or an 'earlier' one. 'nobody' means
-   * that the sender did not know the receiver's start id.
+   * Compares the receiver's start id in the datagram with our own:
+   * - 'this': it is our current start id.
+   * - 'earlier': the datagram was meant for this node before a restart.
+   * - 'nobody': the sender did not know our start id.
    */
   readonly recipientIncarnation: 'this' | 'nobody' | 'earlier';
   readonly sequenceNumber: number;

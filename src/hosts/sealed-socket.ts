@@ -67,8 +67,8 @@ const payloadBytesOf = (datagramBytes: number): number => datagramBytes - header
 const noticePartCount = 255;
 
 /**
- * Limits for each peer: outgoing datagrams queued until its start id is known, and partly received datagrams. Beyond a
- * limit, the oldest is dropped.
+ * Each peer has two bounded queues. Outgoing datagrams wait until we know the peer's start id. Incoming split datagrams
+ * wait for their missing parts. If a queue is full, its oldest datagram is dropped.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -190,8 +190,9 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different key. We answer, so that the sender can warn its user too. The answer is no longer
-      // than the request, so it cannot amplify an attack. It requests nothing, so the exchange ends there.
+      // The sender uses a different key. We answer its request for our start id, so that it can warn its user too. This
+      // is safe: the answer is no longer than the request, so it cannot amplify an attack. And the answer asks for
+      // nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
       if (asker !== null) greet({ ...newPeer(sender.address, sender.port), incarnationId: asker });
       return;

@@ -96,8 +96,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the pace changes while the message waits, its delay is recomputed from the same random numbers. So a delayed
-      // message cannot turn into a lost one.
+      // If the pace changes while the message waits, its delay is computed again. This reuses the same random numbers,
+      // so the new result is still a delay and never a loss.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

@@ -39,8 +39,8 @@ type ScheduledWait = {
   readonly onDue: () => void;
   dueAtMs: number;
   /**
-   * Whether this timer was already postponed so that the socket could be read first. That happens only once, or the
-   * timer would never fire in an event loop that is always late.
+   * Whether this timer was already postponed so that the socket could be read first. A timer is postponed only once.
+   * Otherwise it would never fire if the event loop is always late.
    */
   wasPostponed: boolean;
 };
@@ -89,8 +89,8 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones each overdue timer once, by the longest datagram delay at this pace. Datagrams that were just read from
-   * the socket are then delivered before the timer fires, despite their artificial delay.
+   * Lets datagrams that were just read from the socket overtake overdue timers. These datagrams still have to wait out
+   * their artificial delay. So each overdue timer is postponed once, by the longest such delay at this pace.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -185,7 +185,7 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // Most new timers and datagrams are not the earliest one, so the alarm often need not change.
+      // The alarm is set for the earliest timer or datagram. Most new ones are due later, so it often stays as it is.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

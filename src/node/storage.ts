@@ -72,7 +72,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Skips the torn batch while earlier records are still being written, since it would overwrite them.
+      // After the disk stops lying, it writes the records in `owed`. A torn batch during that write would overwrite
+      // them, so it is skipped.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

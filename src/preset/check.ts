@@ -75,8 +75,8 @@ function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Pro
 }
 
 /**
- * Returns the path of a validation issue. If the file has a list where a mapping is expected, valibot complains about a
- * key of that mapping. This key is cut off, so that the path points to the list.
+ * Returns the path of a validation issue. Suppose the file has a list where a mapping is expected. Valibot then reports
+ * one of the expected keys, inside the list. We drop that key from the path, so that the error points to the list.
  */
 function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   const path: readonly v.IssuePathItem[] = issue.path ?? [];

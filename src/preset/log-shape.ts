@@ -44,8 +44,8 @@ const operationShape = (() => {
 })();
 
 /**
- * The shape of the app. `custom` is allowed only after --app or the calling program has registered a state machine,
- * since a preset cannot name the state machine's file.
+ * The shape of the `app` key. `custom` means the user's own state machine, which a preset cannot load by itself. So
+ * `custom` is allowed only if --app or the calling program has already registered a state machine.
  */
 const appShape = v.lazy((input) =>
   input === 'custom' && customApp() !== null ? v.literal('custom') : oneOfShape(appNames),

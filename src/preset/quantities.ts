@@ -9,7 +9,7 @@ import * as v from 'valibot';
 import { quote } from './problem.js';
 import { didYouMean } from '../views/nearest.js';
 
-/** Creates the error text of a failed check, "expected ..., found ...". The place and path are put before it later. */
+/** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
 export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
   `expected ${what}, found ${quote(issue.input)}`;
 

@@ -13,7 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. If too much was read, this position is beyond the end. */
   offset: number;
-  /** The first fault. 'truncated' is never stored here: an `offset` beyond the end shows it. */
+  /** The first decoding error, except 'truncated'. `faultSoFar` detects truncation from `offset` instead. */
   fault: ByteFault | null;
 };
 
@@ -106,7 +106,8 @@ const uint32Max = 0xffff_ffff;
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * Results up to this length are slices of one shared buffer, since allocating a short buffer costs more than copying.
+ * Encoded results up to this many bytes share one large buffer. Allocating a small buffer for each result would cost
+ * more than copying its bytes.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();

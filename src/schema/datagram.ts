@@ -103,8 +103,8 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
 }
 
 /**
- * A datagram from another version. `found` is what we did not recognise: 'datagrams 2' (format version) or 'message 41'
- * (type code).
+ * A datagram from another version of paxos-tui. `found` names the part that we did not recognise: a format version
+ * ('datagrams 2') or a message type ('message 41').
  */
 type UnsupportedVersion = { readonly ok: false; readonly reason: 'other version'; readonly found: string };
 

@@ -44,7 +44,8 @@ export const userId = (): number => process.geteuid?.() ?? 0;
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
   const inRuntime = (folder: string): string => join(folder, 'paxos-tui', 'by-hand');
-  // Under sudo or in a container, the variable might name another user's folder.
+  // Under sudo or in a container, XDG_RUNTIME_DIR may be left over from another login and name a folder that does not
+  // exist.
   const given = process.env.XDG_RUNTIME_DIR ?? '';
   return isAbsolute(given) && existsSync(given)
     ? [inRuntime(given), temporary]
@@ -134,8 +135,8 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the time on this process's clock at which the hub's `atMs` was 0. If the hub reads a different clock, `name`
- * is null and the time is estimated from the wall clock, which is exact enough for display.
+ * Returns the start of the run (`atMs` 0) as a time on this process's clock. If the hub uses a different clock, `name`
+ * is null. The time is then estimated from the wall clock, which is exact enough for display.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;

@@ -28,8 +28,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. A node has one per pending membership change, so it never reaches this
- * limit. In a large cluster, the size of a datagram is the tighter limit.
+ * Maximum number of configurations in a message. A node keeps one configuration for each pending membership change,
+ * which is far fewer. In a large cluster, a message would outgrow a datagram before it reached this limit.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);

@@ -12,8 +12,8 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * Time from the acknowledgement of a value until all nodes return it in reads, measured to the start of the last read
-   * that lacked it. Null in workloads that add no values.
+   * How long an added value takes to become visible on all nodes. The time runs from the value's acknowledgement to the
+   * start of the last read that did not return the value. Null if the workload adds no values.
    */
   shownByAll: v.nullable(timeDistribution),
 });

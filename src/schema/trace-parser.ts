@@ -301,7 +301,7 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
   traceRecordValidator ??= compileValidator(traceRecordSchema);
   if (traceRecordValidator(value)) return { ok: true, record: toCurrentRecord(value as ReleasedRecord) };
   const parsed = v.safeParse(traceRecordSchema, value, { abortEarly: true });
-  // The parsed record lacks only the compile-time brands of ids and decrees, whose values the schema has just checked.
+  // The cast is safe. It only adds the branded types of ids and decrees, and the schema has checked those numbers.
   if (parsed.success) return { ok: true, record: toCurrentRecord(toBrandedRecord(parsed.output)) };
   const [issue] = parsed.issues;
   const place = v.getDotPath(issue) ?? 'the record';

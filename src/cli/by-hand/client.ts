@@ -76,8 +76,8 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
 }
 
 /**
- * Maximum length of an input line. It is above the limit for an operation, so that the error for a somewhat too long
- * operation can state its exact length.
+ * Maximum length of an input line. It is twice the limit for an operation. So if an operation is a little too long, we
+ * still read all of it, and the error can state its exact length.
  */
 const lineLengthMax = 2 * operationLengthMax;
 

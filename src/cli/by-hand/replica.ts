@@ -278,7 +278,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns the line that announces a new leader, once a heartbeat or an accept arrives with the `candidate` ballot.
+   * Returns a line that announces a new leader. The owner of the `candidate` ballot has become leader once it sends a
+   * heartbeat or an accept with that ballot.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -333,8 +334,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
 }
 
 /**
- * Replaces the output lines about replayed commands with a summary. After a restart, a replica executes the commands on
- * its disk again, and each would otherwise be printed.
+ * Shortens the output after a restart. The replica then executes the client commands on its disk again, which would
+ * print a line for each. This function replaces those lines with a summary.
  */
 function summarizeRecovery(effects: readonly Effect[], lines: readonly string[]): string[] {
   const last = effects.findLast((effect) => effect.type === 'applied' || effect.type === 'snapshot');

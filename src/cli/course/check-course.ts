@@ -70,7 +70,7 @@ async function unreadableReason(name: string): Promise<string | null> {
   }
 }
 
-/** Formats the results. `causes` explains why output files that hold the same values still differ. */
+/** Formats the results. `causes` lists formatting problems that make output files differ despite equal values. */
 export function formatCourseChecks(checks: readonly CourseCheck[], causes: readonly string[]): readonly string[] {
   const width = Math.max(...checks.map(({ name }) => name.length));
   const own = checks.filter(({ number }) => number === null);

@@ -214,7 +214,8 @@ const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = 
 type ExpectedReply = { readonly replyTypes: readonly Message['type'][]; readonly noReplyText: string };
 
 /**
- * Returns a function that watches a node's steps, and returns a warning if a resent request stays unanswered too long.
+ * Returns a function to call with each step of a node. It returns a warning if a request has waited too long for a
+ * reply.
  */
 function createReplyWatcher(): (step: StepRecord) => string | null {
   const askedAtMs = new Map<ExpectedReply, number>();

@@ -72,8 +72,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests without faults. If one of them fails because two proposers lead, the proposers might just have had too little
- * time to elect a leader.
+ * Tests without faults. Such a test can fail because two proposers lead at once. That failure is not final, since the
+ * proposers might just need more time to elect a leader.
  */
 const faultFreeTests: readonly string[] = [
   'run',
@@ -90,8 +90,8 @@ const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-eac
  */
 const startupDelaysMs = [1_000, 10_000];
 /**
- * A test ends when no new value has been learned for this long. The course's harness allows only five seconds for the
- * whole test, but many courses allow more.
+ * A test ends when no new value has been learned for this long. This is more generous than the course's harness, which
+ * allows five seconds for the whole test, because many courses allow more time.
  */
 const idleTimeoutMs = 10_000;
 

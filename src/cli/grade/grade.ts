@@ -227,8 +227,9 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Repeats a test that failed while other software kept the machine busy. On a busy machine, the programs time out on
-// peers that are merely slow. So the failure proves nothing, unless more time could not have prevented it.
+// Repeats a test that failed while other software kept the machine busy. Such a failure may not be the programs' fault:
+// on a busy machine, they time out on peers that are merely slow. A failure that more time could not have prevented is
+// final, and the test is not repeated.
 
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */

@@ -31,7 +31,7 @@ const nodeTests = {
 } as const satisfies { readonly [name: string]: NodeTest };
 
 const timeLimitMs = 15_000;
-/** Violations that might just mean that the nodes were too slow to exchange all data before the final reads. */
+/** Failures that slowness alone can cause: the nodes may not have exchanged all data before the final reads. */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 
 export type NodeGradingOptions = {

@@ -41,8 +41,8 @@ export type HostedNodeOptions = {
 type HarnessMessage = { readonly src: string; readonly dest: string; readonly body: MessageBody };
 
 /**
- * Clients get port numbers from here up, above those of all replicas. The numbers only identify receivers; no real port
- * is opened.
+ * The lowest port number for clients, above the ports of all replicas. These ports are not real: the numbers only
+ * identify receivers.
  */
 const firstVirtualClientPort = 100_000;
 

@@ -99,8 +99,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the run that answers a question, shortly before its decisive moment. If `withoutRule` is above 0, the nodes
- * skip the question's Paxos rule with that number.
+ * Opens the run that answers a question, shortly before the decisive moment. A question is about one or more Paxos
+ * rules, numbered from 1. `withoutRule` selects the rule that the nodes break; with 0 they follow all rules.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,

@@ -61,7 +61,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolOption
   return 0;
 }
 
-/** When a seed fails in a run of many seeds, this many messages before the violation are printed. */
+/** When one of many seeds fails, we print the last messages before the violation, up to this number. */
 const latestLinesMax = 40;
 
 function reportRun(

@@ -42,8 +42,8 @@ async function playScenario(
   }
   const replay = replayScenario(read.text, createMachine);
   if (!replay.ok) {
-    // Prints the steps before the invalid scenario command. They list the messages in flight, so the user can see which
-    // commands would be valid.
+    // Prints the output up to the invalid scenario command. That output lists the messages in flight, so the user can
+    // see which commands would be valid.
     if (options.quiet !== true && replay.text.includes('----')) process.stdout.write(printableText(replay.text));
     return exitWithUsageError(`${name}:${replay.line}: ${printable(replay.reason)}`);
   }

@@ -75,8 +75,8 @@ export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): Seed
 }
 
 /**
- * Selects the failures to show: those with the lowest seeds, and always one of the worst kind, since that kind
- * determines the exit code.
+ * Selects the failures to show: those with the lowest seeds. The most serious failure determines the exit code, so it
+ * is always included.
  */
 function selectShownFailures(failures: readonly ReportedFailure[]): ReportedFailure[] {
   const rising = failures.toSorted((a, b) => a.seed - b.seed);
@@ -196,9 +196,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
   return null;
 }
 
-/**
- * If this many seeds have all missed a coverage goal, the summary says that the cluster might be unable to reach it.
- */
+/** If a coverage goal is still missed after this many seeds, the summary shows `unreachableGoalHint`. */
 const seedsForFullCoverage = 1_000;
 const unreachableGoalHint = 'this cluster may be unable to reach them (for example, a duel needs two proposers)';
 

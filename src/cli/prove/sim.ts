@@ -67,8 +67,9 @@ async function mergeReportFiles(
 /**
  * Loads the preset. Its random settings are drawn with a fixed seed, so that two simulations differ only by --seed.
  *
- * If the clients of a replicated log would wait for a user, gives them a request to send, since an empty log tests
- * nothing. Runs with random faults (--seeds, --swarm) generate their own requests.
+ * In some presets of a replicated log, the clients send only what a user types. A simulation has no user, and an empty
+ * log tests nothing, so these clients are given a request. --seeds and --swarm do not need this, since they generate
+ * their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,

@@ -46,8 +46,8 @@ export async function writeOutput(text: string, out: string | undefined): Promis
 }
 
 /**
- * Returns `code` if the recording is complete. Otherwise prints `problem` and returns `badInput`, unless `code` reports
- * a violated property, which takes precedence.
+ * Returns the final exit code of a recorded run. If the recording has a `problem`, prints it and returns `badInput`
+ * instead of `code`. The exception is `propertyViolated`, which is never replaced.
  */
 export function exitCodeWithRecording(problem: string | null, code: number): number {
   if (problem === null) return code;

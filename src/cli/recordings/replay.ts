@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked at once. A worker also sends this many records at once. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records to hold back after a series of stop requests. If more follow, the series was not the final
- * shutdown, so they are printed.
+ * Maximum number of records to hold back after a series of stop requests. If more records follow, the run has evidently
+ * continued, so the series was not the final shutdown. The held records are then printed.
  */
 const heldRecordsMax = 20_000;
 /** If more bytes than this wait for a slow reader, reading the file pauses. */

@@ -42,8 +42,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first word of each line. If the file spells a role exactly (`clients`), other spellings of that role
-   * (`Clients`, `client`) are ignored.
+   * The first word of each line. `Clients` or `client` is accepted for `clients`, but only if no line begins with the
+   * exact spelling. The same holds for the other roles.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();
