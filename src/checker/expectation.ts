@@ -86,8 +86,9 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a truncated recording. The result is unknown, unless the expectation already holds or would
- * fail even without its time limit. `inTime` is the expectation's state with the time limit ignored.
+ * Returns the result for a truncated recording. The result is 'unknown', with two exceptions: the expectation already
+ * holds, or it has failed for a reason other than its time limit. `inTime` is the expectation's state with the time
+ * limit ignored.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;

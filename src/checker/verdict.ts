@@ -102,8 +102,8 @@ export const decreePropertyNames = Object.keys(
 ) as readonly (keyof typeof decreePropertySentences)[];
 
 /**
- * Returns the property sentences of the protocol whose checked properties are `checked`. The protocol matters, since
- * some property names mean different things in different protocols.
+ * Returns the sentence that states each property. The same property name can mean different things in different
+ * protocols. So this function first recognises the protocol by its list of checked properties (`checked`).
  */
 export function propertySentencesOf(checked: readonly PropertyName[]): { readonly [name in PropertyName]: string } {
   const all = {

@@ -1,7 +1,7 @@
 /**
  * Chooses the next schedule. Half of the schedules are completely random. The other half build on an earlier schedule
- * in which a node showed a new behaviour. They repeat its commands up to a random point no later than that behaviour,
- * and then continue at random.
+ * in which a node showed a new behaviour. They repeat the beginning of that schedule, and then continue at random. The
+ * repeated part has a random length, and ends at the new behaviour at the latest.
  */
 import { hashNumbers, seededRandom } from '../faults/random.js';
 import type { HostedRunPlan } from '../hosted/plan.js';

@@ -59,7 +59,7 @@ export class Hunt {
   readonly #teardown = new Teardown();
   readonly #clusters = new Set<HuntedCluster>();
   #clusterCount = 0;
-  /** Idle clusters, kept for the next schedule if `watchHabits` found that their processes can be reused. */
+  /** Idle clusters that later schedules can reuse. `watchHabits` decides whether reuse is safe. */
   readonly #idle: HuntedCluster[] = [];
   #isReusable = false;
   #isClosed = false;

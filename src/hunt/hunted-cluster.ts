@@ -35,7 +35,7 @@ export type HuntedProgram = {
   readonly environmentMarker: string;
   /** How long to wait for silent programs to send a message on their own, for example on a timer. */
   patienceMs: number;
-  /** The longest wait so far that ended with a program sending a message on its own. 0 if that never happened. */
+  /** The longest time that the hunt has waited before a program sent a message on its own. 0 if no program has. */
   longestPauseMs: number;
 };
 
@@ -190,8 +190,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command, or returns null if it is impossible. If the command names a message, the returned command has
-   * the `words` of the message that was actually taken.
+   * Performs a command of the schedule and returns it, or returns null if it is impossible. `deliver` and `lose` may
+   * take a similar message instead of the one named. The returned command then has the `words` of the message taken.
    */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {

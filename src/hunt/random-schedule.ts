@@ -89,7 +89,7 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // Most consensus bugs need only two requests, and more requests would hide them.
+  // Most consensus bugs show up with just two requests. Additional requests would hide these bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests come in a burst, and later ones about as fast as they are answered.

@@ -1,7 +1,7 @@
 /**
  * Simulates the run again with the user's changes. The page contains paxos-tui's protocol code and checker, and repeats
- * the run from its preset and seed. Changes are possible up to the first event at which this simulation differs from
- * the recording.
+ * the run from its preset and seed. Even without changes, the repeated run may differ from the recording at some event.
+ * The user can make changes only up to that event.
  */
 import { createExpectation } from '../checker/expectation.js';
 import { createMachine } from '../paxos/machine.js';

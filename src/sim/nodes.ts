@@ -166,7 +166,7 @@ const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
   course: false,
 };
 
-/** Starts all processes first, and then starts the protocol on each. */
+/** Starts the nodes in two passes: first spawns every process, then boots the protocol in each process. */
 export function startAllNodes(nodes: SimulatedNodes): void {
   const { preset, seed } = nodes.options;
   nodes.trace.writeSupervisorRecord({

@@ -26,7 +26,10 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 
 /** A message on its way from one process to another. */
 export type Datagram = {
-  /** The process keys of the sender and the receiver (see `SimulatedNode`). `key` and `header` use node ids instead. */
+  /**
+   * `from` and `to` are process keys, which tell apart two processes of the same node (see `SimulatedNode`). `key` and
+   * `header` use plain node ids.
+   */
   readonly from: NodeId;
   readonly to: NodeId;
   readonly key: MessageKey;

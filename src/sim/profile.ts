@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** In one of `runsPerQuorumLoss` schedules, the faults may take away the quorum. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Random faults stop opening new decrees at this number. A long schedule can still exceed it, since every round opens
-   * a decree.
+   * Random faults open a new decree only while there are fewer decrees than this. A long schedule can still have more,
+   * since it also opens a decree for each phase of faults.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];

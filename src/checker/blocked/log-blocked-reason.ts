@@ -396,9 +396,9 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns the end of a sentence for the case that some members have lost their disks. It names the silent members that
- * still have their disks, and so must come back. If they are too few for a quorum, the log cannot continue: giving a
- * member a new disk takes a command in the log, which itself needs a quorum.
+ * If some members have lost their disks, returns a sentence ending that says which members must come back. These are
+ * the silent members that still have their disks. If they are too few for a quorum, the text says that the log cannot
+ * continue. Replacing a lost disk would not help, since that is a membership change and needs a quorum itself.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -45,8 +45,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records that an acceptor stored a configuration. If the disk record contains two configurations, the acceptor knows
-   * that the first of them is active.
+   * Records that an acceptor stored a configuration. The disk record may list two configurations. In that case the
+   * acceptor knows that the first configuration is active.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -170,8 +170,8 @@ export class ConfigurationChecker {
 }
 
 /**
- * Returns the members of the first configuration that `other` lacks, or lists with a different disk. A missing disk id
- * does not count as different, since version 0.1.0 removed some disk ids.
+ * Returns the members that the first argument has and `other` lacks. A member that `other` lists with a different disk
+ * is returned, too. The disk id `noDisk` matches any disk, since version 0.1.0 replaced some disk ids with it.
  */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {

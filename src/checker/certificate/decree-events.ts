@@ -124,8 +124,8 @@ export class DecreeEvents {
   }
 
   /**
-   * Records at most one vote for each acceptor. If the acceptor's own record is lost, the vote is known only from its
-   * receivers, and the earliest receipt is kept.
+   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, the vote is known only
+   * from the nodes that received it. In that case the earliest receipt stands for the vote.
    */
   recordVote(proposal: Proposal, vote: Vote): void {
     const { votes } = this.proposal(proposal);
@@ -161,7 +161,7 @@ export class LatestDecrees {
   readonly #eventsByDecree = new Map<Decree, DecreeEvents>();
   #newest = -1;
 
-  /** Remembers only the latest decrees, and the decree `keptDecree`. */
+  /** Old decrees are forgotten, except for `keptDecree`. */
   constructor(private readonly keptDecree: Decree | null) {}
 
   allEvents(): Iterable<DecreeEvents> {

@@ -30,7 +30,7 @@ export class CourseRunChecker {
   readonly pendingSinceMs = null;
   readonly #quorum: number;
   readonly #values = new Map<string, SubmittedValue>();
-  /** Values that were submitted during the current period without a running quorum of acceptors. */
+  /** Values that were submitted since the acceptors lost their quorum. Empty while a quorum is running. */
   #submittedWithoutQuorum = new Set<SubmittedValue>();
   /** Acceptors that are running and not paused. */
   readonly #acceptors = new Set<NodeId>();

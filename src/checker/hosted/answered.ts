@@ -103,10 +103,7 @@ export class HostedAnswerTracker {
   }
 }
 
-/**
- * Returns the state of the expectation for a user's protocol. The protocol need not decide anything, but if one node
- * decides, all must.
- */
+/** Judges the outcome of a protocol that the user wrote. Either all nodes must decide, or no node. */
 export const decidedNodesState = (decided: number, nodes: number): ExpectationState => ({
   state: decided === 0 || decided === nodes ? 'held' : 'failed',
   text: decided === 0 ? 'no node decided anything' : `${decided} of ${nodes} nodes decided`,

@@ -104,8 +104,9 @@ abstract class FinalReadChecker implements WorkloadChecker {
 }
 
 /**
- * Checks a set to which clients add elements. In `elementFieldNames`, `added` names the request's field with the new
- * element, and `read` names the answer's field with all elements.
+ * Checks a set to which clients add elements. `elementFieldNames` names two message fields:
+ * - `added` is the field in a request that holds the new element.
+ * - `read` is the field in an answer that holds all elements.
  */
 export class ElementSetChecker extends FinalReadChecker {
   readonly #asked = new Set<string>();

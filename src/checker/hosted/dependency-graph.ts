@@ -134,7 +134,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // A search state is `2 * transaction + memory`. Each path begins with memory 0, so only even states are roots.
+    // A search state is `2 * transaction + memory`, where `memory` is the bit that a `PathRule` keeps about the
+    // previous edge. A path begins with this bit at 0, so the search starts only from even states.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -266,10 +266,12 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Returns the operations on which later ones can still depend. Looks for a moment at which the register's value is
- * certain, and drops the operations before it. The value is certain if no operation was running at that moment, and the
- * value was written before the moment and read after it. `pendingFrom` is the position of the earliest call that may
- * still be answered.
+ * Drops old operations that can no longer affect the check, and returns the rest. The history is cut at a moment when
+ * the register's value is certain. This requires that:
+ * - No operation was running at that moment.
+ * - The value was written before that moment, and read after it.
+ *
+ * `pendingFrom` is the position of the earliest call that may still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);

@@ -35,7 +35,8 @@ type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Assumed orders of two chains: in [a, b], chain a ends before chain b begins. A chain is named by its first value.
+   * Pairs of chains whose order the search assumes. [a, b] means that chain `a` ends before chain `b` begins. Each
+   * chain is identified by its first value.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -181,9 +182,9 @@ function boundsOf(
 }
 
 /**
- * Returns a failed `cas` that has no possible position in this order, and so needs an assumption. If that `cas` already
- * has an assumption, returns an earlier failed `cas` that has none, since the earlier one may be in its way. Returns
- * null if every failed `cas` has a position.
+ * Picks the failed `cas` about which the search makes its next assumption. Normally this is the first failed `cas` that
+ * fits nowhere in `order`. If that `cas` already has an assumption, an earlier failed `cas` may be in its way. So an
+ * earlier `cas` without an assumption is preferred in that case. Returns null if every failed `cas` fits.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],

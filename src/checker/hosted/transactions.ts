@@ -87,8 +87,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation allows a cycle with two consecutive anti-dependencies (a write skew). So this rule does not
-  // follow an anti-dependency directly after another one.
+  // Snapshot isolation allows write skew: a cycle with two anti-dependencies in a row. So the search for forbidden
+  // cycles never follows two anti-dependencies in a row.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -322,8 +322,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions that wrote it in an unknown order, sorted by call time. For a list, a
-     * write counts here only if no transaction has read its element.
+     * For each key, the committed transactions whose writes have no known order. They are sorted by call time. Reading
+     * a list reveals the order of its elements, so an append is included only if no transaction has read it.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {

@@ -109,8 +109,9 @@ export class ClientChecker {
   }
 
   /**
-   * Judges this client's decided commands whose call was never reported. The client has already reported a later step
-   * (`origin`), so the reports of these calls can no longer arrive.
+   * Stops waiting for the missing calls of this client, and judges the decided commands that they belong to. `origin`
+   * is a step that the client has reported. If a command was executed before that step, the record of its call can no
+   * longer arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -300,7 +301,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The replica that answered was killed, but other replicas may still report the command's slot.
+    // The replica that answered was killed before it reported the command's slot. The check waits, since another
+    // replica may still report that slot.
     if (!isOver && answer.followsLostStep) return;
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
@@ -425,8 +427,8 @@ export type ClientOperation = {
   servedReads: ServedRead[] | null;
 };
 
-// Decided commands for which no client's call is known yet. If a process was killed, a call may be reported after the
-// command's execution, or never.
+// Decided commands that the checker cannot yet match with a client's call. If a process was killed, the record of the
+// call may arrive after the command was executed, or may never arrive.
 
 class CommandsWithoutCall {
   readonly #waiting = new Map<string, ReplayedCommand>();
@@ -479,9 +481,9 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Checks a read, and reports a violation if its answer matches no state that it could have seen. The check waits
-   * until an operation that began after the read's answer has a position in the log. Only then are all these states
-   * known.
+   * Checks a read: its answer must match some state of the log that the read could have seen. Otherwise reports a
+   * violation. The checker may not know all of those states yet. So before it reports, it waits until a later operation
+   * has a position in the log. "Later" means that the operation began after the read was answered.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

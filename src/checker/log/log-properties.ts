@@ -1,7 +1,7 @@
 /**
- * Checks the properties of a replicated log on node starts, promises, votes, proposals and applied slots. The trace
- * levels share these checks: step-reader.ts feeds them from the steps at level `steps`, and from the protocol events at
- * level `decisions`.
+ * Checks the properties of a replicated log. The inputs are node starts, promises, votes, proposals and applied slots.
+ * step-reader.ts extracts these inputs from the trace. It reads steps at trace level `steps`, and protocol events at
+ * trace level `decisions`. The checks are the same for both levels.
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -265,8 +265,9 @@ export class LogProperties {
   }
 
   /**
-   * Checks that only members of the slot's configuration voted in the slot. The configuration is certain only once the
-   * slot is applied. So this function checks the votes cast until then, and later votes are checked as they arrive.
+   * Checks that every voter in a slot is a member of the slot's configuration. That configuration is not certain until
+   * the slot is applied. So this function runs at that point, on the votes so far. Later votes are checked as they
+   * arrive.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {

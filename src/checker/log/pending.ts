@@ -1,7 +1,7 @@
 /**
  * Tracks the time up to which each node has reported everything. The protocol events of different nodes arrive in no
- * particular order. So if one node's event says something about another node, the check waits until the other node has
- * reported a later time, or has ended.
+ * particular order. For example, a leader's event may mention a promise before the acceptor's own event has arrived.
+ * The check then waits until the acceptor has reported a later time, or has ended.
  */
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
 import type { Clocks } from '../clocks.js';
@@ -13,7 +13,7 @@ import { formatList, formatQuantity } from '../../views/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
-/** How much later than a node's other records its protocol events may arrive. */
+/** A node's protocol events may arrive up to this much later than its other records. */
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
@@ -223,8 +223,9 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // A quorum needs all of its votes in one ballot. So a member counts as silent unless it is known to have voted in
-    // every ballot that proposed this value.
+    // Finds the members whose votes may still be missing ("silent"). Several ballots may have proposed this value, and
+    // votes from different ballots do not add up to a quorum. So a member is silent if any of these ballots lacks its
+    // vote.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // For a node that was started by hand, the boot record may list a dump of the node's state, made when the dashboard
-  // attached. Unlike a real disk, a dump need not contain every persisted record.
+  // This check is skipped for a node that was started by hand. Its boot record may not show the real disk, but a dump
+  // of the node's state from when the dashboard attached. A dump may omit persisted records.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // If a vote on the disk implies the promise, the promise is not forgotten. But the acceptor had reported the
-  // promise's own record as written, so a disk without that record is still a violation.
+  // The disk may lack the record of a promise, yet hold a vote with an equal or higher ballot. The acceptor then still
+  // keeps its promise. This is a violation all the same, since the acceptor had reported the record as written.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts without the record of its promise ${violations.ballotText(before)}`;

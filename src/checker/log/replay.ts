@@ -142,7 +142,7 @@ export class LogReplay {
     this.executeDecidedSlots();
   }
 
-  /** Whether the replay is stuck at or below a slot that a replica has applied, because a slot's value is unknown. */
+  /** Whether the checker's replay lags behind a replica, because the value of an applied slot is unknown. */
   lacksValues(): boolean {
     return this.nextSlot <= this.highestAppliedSlot();
   }

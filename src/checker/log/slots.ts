@@ -47,8 +47,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * An applied slot whose votes are not all reported yet is kept for this many additional slots. Even the fastest log
- * takes a few seconds to grow that much.
+ * A slot may be applied before the records of its votes have arrived. Its history is then kept longer, until the log
+ * has grown by this many more slots. Even the fastest log takes a few seconds to grow that much.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -180,7 +180,7 @@ export class ChosenValues {
    */
   #configurationsKnownBelow = 0;
 
-  /** `onChosen` is called when the value of a slot is chosen, and again if the slot's votes are recounted. */
+  /** `onChosen` is called when a slot's value is chosen. A recount of the slot's votes may call it again. */
   constructor(
     private readonly violations: Violations,
     private readonly slots: SlotLedger,

@@ -351,8 +351,9 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Records that a message told a node that all slots below `below` are decided. The sender's own records are lost, but
- * the acceptors' records of the votes that it counted may still arrive.
+ * Records that a node has learned from a message that all slots below `below` are decided. The trace records of the
+ * node that counted the votes are lost. So the checker may not have seen these votes yet: the acceptors' own records
+ * may still arrive.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

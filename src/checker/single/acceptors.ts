@@ -18,8 +18,8 @@ export type AcceptorHistory = {
   /** The accepted proposal with the highest ballot. */
   accepted: ValueWithEvidence<Proposal> | null;
   /**
-   * The highest ballot in this acceptor's unreported promises and votes. The acceptor's own reports of them are lost,
-   * so the checker knows them only from the messages that other nodes received.
+   * The highest ballot that this acceptor promised or voted for in a step whose trace record is lost. The checker
+   * infers the ballot from messages that other nodes received.
    */
   highestUnreportedBallot: (ValueWithEvidence<Ballot> & { readonly incarnation: number }) | null;
   /** The content of the disk at the latest restart; null before the first restart. */
@@ -29,8 +29,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor persisted a promise lower than an earlier one. It is kept so that sending
-   * this promise in the same step does not count as a second violation.
+   * The latest step in which the acceptor lowered its promise on disk, which is a violation. The same step may also
+   * send the lowered promise. This field prevents that from counting as a second violation.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -342,7 +342,10 @@ const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ball
   `${labelOfOrigin(violations, origin)} promises ${violations.ballotText(ballot)} after ` +
   `it promised ${violations.ballotText(promised)}`;
 
-/** Creates the evidence of a promise. If the record comes from the promise's receiver, pass the acceptor as `node`. */
+/**
+ * Creates the evidence for a promise. By default, the acceptor is the node that wrote the trace record. If the
+ * promise's receiver wrote the record, pass the acceptor as `node`.
+ */
 function promisedEvidence(
   violations: Violations,
   { value, origin }: ValueWithEvidence<Ballot>,

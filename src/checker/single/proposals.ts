@@ -212,10 +212,11 @@ export function judgeReceivedDecision(
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
 }
 
-// Safe-at (Paxos Made Simple, P2c): the promises that a proposer has received must allow its proposal. They must
-// contain a phase-1 quorum in which either no acceptor has accepted anything, or the accepted proposal with the highest
-// ballot has the proposed value. A promise that hides an accepted proposal is a violation, too, since the rule relies
-// on truthful promises.
+// Safe-at (Paxos Made Simple, P2c): a proposer may propose a value only if the promises that it received allow the
+// value. There must be a phase-1 quorum of promises for which one of these holds:
+// - No promise lists an accepted proposal.
+// - The listed proposal with the highest ballot has this value.
+// The rule relies on truthful promises, so a promise that hides an accepted proposal is a violation, too.
 
 type PromiseMessage = Extract<Message, { type: 'promise' }>;
 

@@ -56,9 +56,10 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether the cluster can continue without the nodes in `gone`. A quorum of the latest active configuration must
-   * remain. Also, the acceptors that are unaware of this configuration must be fewer than a quorum, since a quorum of
-   * them could bootstrap the cluster again.
+   * Whether the cluster can continue without the nodes in `gone`. Two conditions must hold:
+   * - The latest active configuration still has a quorum.
+   * - The acceptors that do not know this configuration cannot form a quorum. Otherwise they could bootstrap the
+   *   cluster again.
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();

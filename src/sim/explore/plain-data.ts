@@ -85,7 +85,10 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
   return `<${fields}>`;
 }
 
-/** Returns one bit for each set in the node's proposer and learner: 1 if the set contains this acceptor. */
+/**
+ * Describes where an acceptor appears in a node's state. The result has one digit for each `Set` in the proposer and
+ * the learner. The digit is 1 if that set contains the acceptor, and 0 otherwise.
+ */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;
 }

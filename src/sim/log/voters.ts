@@ -72,7 +72,7 @@ export type MemberChange = {
   readonly quorums?: QuorumSizes | null;
 };
 
-/** Whether enough members can vote after the change to form both quorums. */
+/** Whether the change leaves enough voting members for a phase-1 quorum and a phase-2 quorum. */
 export function canChangeMembers(
   world: World,
   { configurations }: LogProgress,

@@ -172,8 +172,9 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // Some records reached the disk, but the node crashed before it reported them. So commands that write these records
-    // are inserted before the crash. The messages that these steps receive or send stay in flight.
+    // Some records may have reached the disk although the node crashed before it reported them. To reproduce these
+    // writes, the script gets extra commands just before the crash. Any message that the extra commands deliver or
+    // cause stays in flight.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The node reported some records as written, but the crash lost them. To reproduce the loss, the script holds back
@@ -209,7 +210,11 @@ class TraceReader {
   }
 }
 
-/** A held disk stays held after a crash. So this adds a `sync` after each later delivery or timer at that node. */
+/**
+ * Adds `sync` commands for nodes that crashed while their disk was held (`hold-disk`). The hold outlasts the crash, so
+ * later writes would never become durable. Each later delivery or timer at such a node is therefore followed by a
+ * `sync`.
+ */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
   return commands.flatMap((command) => {
@@ -251,9 +256,11 @@ type ClientRequest = {
 };
 
 /**
- * Returns all commands that might have made the node write `record`. Wrong guesses do no harm: the replay skips
- * impossible commands, the node crashes right afterwards, and a copy of each delivered message stays in flight.
- * `requests` contains the client requests to all proposers.
+ * Guesses which commands made the node write `record`, and returns all candidates. `requests` contains the client
+ * requests to all proposers. A wrong guess does no harm:
+ * - The replay skips commands that are impossible.
+ * - The node crashes right after these commands.
+ * - Each delivery leaves a copy of the message in flight.
  */
 function commandsCausingWrite(
   node: NodeId,

@@ -303,8 +303,9 @@ type StepId = { readonly node: NodeId | null; readonly incarnation: number; read
 const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
 
 /**
- * Returns the commands in the causal past of the two records that prove the violation. These are the commands that
- * changed the record's node earlier and, recursively, those that led to a message which that node received.
+ * Returns the script commands in the causal past of the two records that prove the violation. For each record, this
+ * includes the earlier commands that changed the record's node. If that node received a message, it also includes the
+ * commands that led to the message, and so on.
  */
 export function causalPast(
   commands: readonly ManualCommand[],

@@ -170,8 +170,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // Some values cannot be written in a scenario. A broadcast does not interpret its values, so short names can
-    // replace them. The operations of a log cannot be replaced, so that script is not played.
+    // The scenario syntax cannot express every value. In a broadcast, short names replace such values, since their
+    // content does not matter. In a log, the values are operations and must stay as they are, so the script is not
+    // played.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

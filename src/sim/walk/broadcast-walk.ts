@@ -42,8 +42,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Creates configurations that only a few acceptors persist, while other acceptors start late or lose their disks. This
- * tests that the remaining acceptors still know which configuration is active.
+ * Tests that the acceptors do not lose track of the active configuration. The walk creates configurations that only a
+ * few acceptors persist. Meanwhile, some acceptors start late or lose their disks.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -266,8 +266,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // The acceptors that stay in the old run are those without the leader's ballot, since the leader still has to send
-  // them a prepare.
+  // Some acceptors keep their disks and stay in the old run. They are picked among the acceptors that do not have the
+  // leader's ballot, because the leader still has to send these acceptors a prepare.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -416,8 +416,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * The leader changes, and then all acceptors restart. All heartbeats were lost, so the acceptors have learned of recent
- * decisions only through accept messages. The new leader assumes that the acceptors know these decisions.
+ * The leader changes, and then all acceptors restart. All heartbeats are lost, so only accept messages tell the
+ * acceptors which slots are decided. The new leader still assumes that the acceptors know the recent decisions.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;

@@ -159,7 +159,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // With fewer than five members, the replies that complete the membership change would also confirm the read.
+  // The membership change must complete while the read is still unconfirmed. That takes at least five members. With
+  // fewer, the same replies would complete the change and confirm the read.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /** Sends a request through the client. Returns the heartbeat replies that follow, which are not delivered yet. */
   const tell = (client: ManualProcess, value: string): readonly InFlightMessage[] => {

@@ -342,8 +342,8 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   }
   const { phase1, phase2 } = logSettings.quorums;
   const leaders = replicas.filter((node) => walk.isLeader(node));
-  // At most this many members may be on the leader's side of a partition, so that the other side still has both
-  // quorums.
+  // The side of the partition without the leader must still have a phase-1 and a phase-2 quorum. That leaves at most
+  // this many members for the leader's side.
   const few = logSettings.members.length - Math.max(phase1, phase2);
   const isCutOff = draw <= 8 && leaders.length > 0 && few > 0;
   const count = isCutOff ? few : walk.random.between(1, replicas.length);

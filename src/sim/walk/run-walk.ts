@@ -147,7 +147,7 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
 }
 
 /**
- * Whether the walk ends with only as many nodes as it needs to continue. The choice uses a separate hash of the seed,
+ * Whether the walk ends by stopping all nodes that the cluster can spare. The choice uses a separate hash of the seed,
  * so it does not shift the other random choices.
  */
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
@@ -243,8 +243,8 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // If the cluster lost its disks and began a new run, proposers of the old run may block progress. In that case the
-  // walk checks only the decisions.
+  // The cluster may have lost its disks and bootstrapped again. Proposers left over from the old cluster can then block
+  // progress, so the walk checks only the decisions.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =

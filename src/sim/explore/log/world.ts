@@ -123,8 +123,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // A candidate chooses a round above the highest round that its voters have promised. That round depends on which
-    // quorum votes, so the exploration takes one step for each possible highest round.
+    // A candidate chooses a round above every round that its voters have promised. Different quorums of voters can
+    // therefore lead to different rounds. The exploration tries one quorum for each of these rounds.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);

@@ -29,8 +29,8 @@ export type Envelope = {
 export type Envelopes = InternTable<Envelope>;
 
 /**
- * Maximum number of envelopes in one exploration. The limit lets a cache pack an envelope and an acceptor's index into
- * one number.
+ * Maximum number of envelopes in one exploration. With this limit, an envelope's id and an acceptor's index fit into a
+ * single number, which serves as a cache key.
  */
 export const envelopesMax = 2 ** 16;
 

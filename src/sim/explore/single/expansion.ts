@@ -65,8 +65,8 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Delivers an envelope to a proposer or learner. `holder` is the index in the state vector of the part that holds the
-   * envelope. `without` is the value of that part once the envelope is removed.
+   * Delivers an envelope to a proposer or learner. To take the envelope out of flight, the step sets the entry at index
+   * `holder` of the state vector to `without`.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -191,8 +191,9 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
 
 export type StepCheck = {
   /**
-   * Returns the violations of a step by node `who` that leads to the state `next`. `own` lists the violations found in
-   * this node's history alone. `isNews` says whether the step changed that history.
+   * Returns the violations that a step causes. Node `who` takes the step, and `next` is the resulting state. `own`
+   * lists the violations already found by checking only that node's history. `isNews` is true if the step changed the
+   * node's history.
    */
   findingsOfStep(next: Int32Array, who: NodeId, own: readonly Finding[], isNews: boolean): readonly Finding[];
 };

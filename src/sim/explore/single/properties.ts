@@ -251,8 +251,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` contains only the lower ballots that have votes. A lower ballot without votes is safe if a quorum has
-      // promised the proposal's ballot.
+      // Every lower ballot must be safe. `lower` lists the ballots that have votes, and each is checked separately. The
+      // ballots without votes need only one check: a quorum has promised the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${labelOf(configuration, node)} proposes ${formatProposal(proposal, ballotText)}`;
