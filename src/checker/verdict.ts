@@ -61,8 +61,8 @@ export type Verdict = {
   /** Properties that cannot be checked at this trace level or for this app. */
   readonly notChecked: readonly PropertyName[];
   /**
-   * What this run could not test, so that "no violation" says nothing about it. Each entry is a sentence without a full
-   * stop. Absent if the list would be empty.
+   * Things that this run could not test. A verdict of "no violation" does not cover them. Each entry is a sentence
+   * without a full stop. Absent if the list would be empty.
    */
   readonly limits?: readonly string[];
 };

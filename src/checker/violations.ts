@@ -70,8 +70,8 @@ export class Violations {
   }
 
   /**
-   * Sets the function that finds unreported steps. Given a record, it returns the node whose unreported step causally
-   * precedes the record, or null.
+   * Sets the function that tells whether a record causally follows an unreported step. The function returns the node
+   * that took the unreported step, or null if there is no such step.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -99,8 +99,9 @@ export class Violations {
   }
 
   /**
-   * Adds a violation: an event is missing. The caller has made sure that every process that could have reported the
-   * event has reported all its steps. Adds nothing once `addUnknownReason` was called, since records may be missing.
+   * Adds a violation for an event that never happened. The caller must be sure that its record cannot still arrive:
+   * every process that could report the event has reported all its steps. After any call of `addUnknownReason`, this
+   * function adds nothing, since records may be missing.
    */
   addNeverReportedEvent(
     property: PropertyName,

@@ -17,8 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may build only on schedules that began at least this many schedules earlier. So this many can run in
- * parallel, and a seed still gives the same search on every machine.
+ * A schedule may build on an earlier schedule only if their numbers differ by at least this much. For example, schedule
+ * 20 may build on schedules 0 to 4. So this many schedules can run in parallel, and a seed still gives the same search
+ * on every machine.
  */
 export const scheduleDistance = 16;
 

@@ -94,8 +94,8 @@ export class HuntedCluster {
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * How long this run has waited in total for messages that the schedule names but no program has sent yet. The total
-   * is limited, since with heartbeats there is always more output to wait for.
+   * The schedule may name a message that no program has sent yet, and the run then waits for it. This is the total time
+   * of those waits. The total is limited, since programs with heartbeats never go quiet, and the wait would never end.
    */
   #searchedMs = 0;
   #isClosed = false;

@@ -2,12 +2,15 @@
 import { glossary } from '../views/glossary.js';
 import { button, create, elementById } from './elements.js';
 
-/** A keyboard shortcut. `keys` lists the browser's names of its keys, separated by spaces. The first name is shown. */
+/**
+ * A keyboard shortcut. `keys` lists the keys that trigger it, as `KeyboardEvent.key` names separated by spaces. The
+ * page shows only the first key.
+ */
 export type PageKey = readonly [keys: string, label: string, act: () => unknown];
 
 /**
- * Starts the page. A click on a button with a keyboard shortcut runs the shortcut. For any other button or row,
- * `onButton` receives the element's data.
+ * Starts the page. If a button has a keyboard shortcut, clicking the button runs that shortcut. Clicking any other
+ * button, or a row, calls `onButton` with the element's `dataset`.
  */
 export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMap) => void): void {
   const help = elementById<HTMLDialogElement>('help');

@@ -266,8 +266,8 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Nodes whose disk was replaced, so they may not vote. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * Whether the fault rules lose messages in bursts while no partition exists. During a partition, consecutive losses
-   * would not prove a burst.
+   * Whether consecutive losses count as a burst. This needs a fault rule that loses messages in bursts. There must also
+   * be no partition, since a partition causes consecutive losses too.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */

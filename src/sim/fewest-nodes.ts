@@ -12,7 +12,7 @@ import { pick, type FaultContext, setFaults } from './faults.js';
 /** Maximum virtual time until every request is answered. It is many times longer than any timeout. */
 export const survivorRecoveryMaxMs = 120_000;
 
-/** Maximum random delays before a node restarts, and before the next node stops for good. */
+/** Upper limits for two random delays: until a node restarts, and until the next node is stopped for good. */
 const restartDelayMaxMs = 1500;
 const stopDelayMaxMs = 2500;
 

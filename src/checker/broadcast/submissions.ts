@@ -116,8 +116,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether the record of the value's submission might be lost. This is possible once any client was killed. If so,
-   * also adds a reason for an unknown verdict.
+   * Whether the value might have been submitted although no record shows it. This is possible once any client has been
+   * killed. In that case, this function also adds a reason for an unknown verdict.
    */
   isSubmitterUnknown(value: string, where: string): boolean {
     if (!this.#wasClientKilled) return false;

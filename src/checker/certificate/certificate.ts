@@ -58,8 +58,8 @@ export type Certificate = VoterSet & {
    */
   readonly submission: ClientSubmission | null;
   /**
-   * The client's request for this value, as received by the proposer that made the oldest proposal in `chain`. Null if
-   * unknown.
+   * The client request that the value came from, as the value's original proposer received it. The original proposer is
+   * the node that made the oldest proposal in `chain`. Null if the request is unknown.
    */
   readonly request: ClientSubmission | null;
   /** Nodes that learned the decision, in the order in which they learned it. */
@@ -134,9 +134,9 @@ export class DecisionCertifier {
   }
 
   /**
-   * Returns a certificate for each decided value, in the order in which the nodes learned the values. In a correct run,
-   * a decree has at most one. In a broken run, the list then continues with any other values that a quorum has
-   * accepted.
+   * Returns a certificate for each value that was decided in the decree. A correct run has at most one. A broken run
+   * may have several. The values that nodes have learned come first, in the order of learning. Any other values that a
+   * quorum has accepted follow.
    */
   certificatesOf(decree: Decree): readonly Certificate[] {
     const events = this.#events.latest.eventsOf(decree);

@@ -14,8 +14,8 @@ import { getOrAdd } from '../../paxos/update.js';
 type SeenMessage = { readonly offset: number; readonly message: string; readonly operation: HostedOperation };
 
 /**
- * A range of offsets that a poll skipped. `after` is the last offset that the poll returned before the range. If it
- * returned none before the range, `after` is one less than the requested offset.
+ * Offsets that a poll skipped: all offsets strictly between `after` and `before`. A poll that returns 4 and then 7 has
+ * a gap with `after` 4 and `before` 7. If the gap is at the start of the poll, `after` is the requested offset minus 1.
  */
 type Gap = { readonly after: number; readonly before: number; readonly poll: HostedOperation };
 
@@ -187,7 +187,8 @@ export class KafkaChecker implements WorkloadChecker {
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // The record of the client that sent this message might be missing. Then there is no violation.
+    // A message can look invented just because the trace lacks the record of the client that sent it. So this violation
+    // counts only if no records are missing.
     if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }

@@ -173,7 +173,10 @@ function describeAccess(access: Access, label: NodeLabel): string {
   return `${who}: reads ${valueText(observedValue)}; ${since}`;
 }
 
-/** Whether both operations replaced the same value. That is a contradiction if the value was written only once. */
+/**
+ * Whether both operations saw the same value and overwrote it. If that value was written only once, this is a
+ * contradiction: the second operation could no longer have seen it.
+ */
 const changedSameValue = (one: Access, other: Access): boolean =>
   one.writtenValue !== null &&
   other.writtenValue !== null &&

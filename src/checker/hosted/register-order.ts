@@ -254,8 +254,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Unanswered writes whose values no failed `cas` expected are interchangeable here. So only the earliest of them is
-    // tried.
+    // `told` has the unanswered writes whose value some failed `cas` expected, and each of them is tried. The other
+    // unanswered writes are interchangeable here, so only the earliest is tried.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -302,7 +302,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // A weaker model forbids fewer cycles. So the weaker models are tried only if the requested model finds a cycle.
+    // A cycle that a weaker model forbids is also forbidden by the requested model. So if the requested model finds no
+    // cycle, the weaker models need not be tried.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);

@@ -217,8 +217,8 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A call. `after` lists the client's operations that were answered just before this call, with the same timestamp.
-   * The times alone would not show that these operations came first.
+   * A call. A client may receive an answer and make its next call at the same timestamp, so times alone do not show
+   * their order. `after` therefore lists the client's operations that were answered just before this call.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };

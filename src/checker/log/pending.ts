@@ -103,7 +103,10 @@ export class PromiseCrossCheck {
     for (const acceptor of acceptors) this.#unconfirmed.push({ leader, ballot, acceptor, origin });
   }
 
-  /** Checks each counted promise whose acceptor has reported past the time of the count. With `isOver`, checks all. */
+  /**
+   * Retries the waiting checks of promises that a leader counted. If the acceptor has not reported such a promise, the
+   * check waits until the acceptor reports a time after the count. With `isOver`, no check waits any longer.
+   */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
     this.#unconfirmed = this.#unconfirmed.filter((counted) => {
@@ -115,8 +118,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor gave this promise, or might have given it and lost the report. A report might be lost if the
-   * acceptor was killed. If the acceptor has restarted since, its disk must contain an equal or higher promise.
+   * Whether the acceptor made this promise, or might have made it. A killed acceptor might have made the promise
+   * without reporting it. If that acceptor has restarted since, its disk settles the question: the disk must contain an
+   * equal or higher promise.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -147,8 +151,8 @@ type PendingQuorum = {
 };
 
 /**
- * Maximum number of waiting checks. If quorums are missing in slot after slot, a violation is reported long before this
- * limit is reached.
+ * Maximum number of checks that may wait for votes. The limit does not hide a bug that applies slot after slot without
+ * a quorum: that violation is reported long before the limit is reached.
  */
 const pendingQuorumsMax = 10_000;
 
@@ -202,7 +206,10 @@ export class PendingQuorums {
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
   }
 
-  /** Runs each check whose possible voters have all reported past the time of the check. With `isOver`, runs all. */
+  /**
+   * Retries the waiting quorum checks. A check can finish once every member whose vote is missing has reported a time
+   * after the slot was applied. With `isOver`, the trace has ended, and no check waits any longer.
+   */
   reviewPendingQuorums(isOver: boolean): void {
     for (const claim of this.#pending.values()) this.#judgeQuorum(claim, isOver);
   }

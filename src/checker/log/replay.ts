@@ -200,8 +200,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // A chosen slot may have no report that it was applied, since a replica may be killed before it reports. Such a
-    // slot is executed once a later slot was applied, or at the end of the trace.
+    // The checker normally executes a slot once a replica reports that it applied the slot. That report is lost if the
+    // replica is killed first. So a chosen slot is also executed once a later slot was applied, or when the trace ends.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

@@ -194,8 +194,9 @@ export class SlotRunChecker {
   }
 
   /**
-   * For nodes that were started by hand: whether this is the node's first incarnation that the dashboard has seen. Also
-   * true if the node has no `reporting` record yet, since its first reports may arrive before that record.
+   * Whether this is the first incarnation that the dashboard has seen of a node started by hand. The node's `reporting`
+   * record names that incarnation, but may arrive after the node's first reports. Until it arrives, any incarnation
+   * counts as the first.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;

@@ -35,7 +35,9 @@ export type SlotHistory = {
   /** The history hash of all slots up to this one. */
   historyHash: number | null;
   historyOrigin: EvidenceRecord | null;
-  /** The text of one value of this slot, if any is known. `textDigest` is the digest of that value. */
+  /**
+   * The text of the first value seen in this slot, or null if no text is known. `textDigest` is that value's digest.
+   */
   valueText: string | null;
   textDigest: number;
   otherValueTexts: Map<number, string> | null;
@@ -175,8 +177,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The configurations of all slots below this one are known. It is `window` slots past the applied ones, since a
-   * membership change takes effect only that much later.
+   * The configurations of all slots below this one are known. This bound is `window` slots ahead of the applied slots,
+   * since a membership change takes effect only `window` slots later.
    */
   #configurationsKnownBelow = 0;
 

@@ -265,8 +265,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether this is a broadcast and the value is the slot's chosen one. In a broadcast, an acceptor may report a decided
- * value even if it never voted for it.
+ * Whether `value` is the value chosen in this slot of a broadcast. Always false in a replicated log. Only in a
+ * broadcast may an acceptor list a decided value that it never voted for.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -300,8 +300,8 @@ function judgeVoteSent(
 }
 
 /**
- * Infers a step of the sender from the received message. This is needed if the sender's report of the step is lost.
- * Messages may be processed in any order.
+ * Reconstructs what a sender did from the message that it sent. This is needed if the sender's own trace record is
+ * lost. It does not matter in which order the messages are passed in.
  */
 function inferLostReport(
   logProperties: LogProperties,

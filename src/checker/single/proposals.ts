@@ -309,8 +309,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Reasons for an unknown verdict, by decree and value. Each is about a value whose submission appears in no record,
-   * but might have been in a lost one.
+   * Reasons for an unknown verdict, by decree and value. A value gets an entry if no record shows its submission, but
+   * that record might just be lost.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

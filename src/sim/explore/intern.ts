@@ -1,7 +1,7 @@
 /**
- * Content hashes of 64 bits. Each hash consists of two 32-bit halves ("lanes"), which are mixed in different ways. Each
- * thread numbers the contents in its own way, but equal contents have the same hash in every thread. Only integer
- * arithmetic is used.
+ * Content hashes of 64 bits. Threads may give different ids to the same content, but its hash is the same in every
+ * thread. Each hash consists of two 32-bit halves ("lanes"), which are mixed in different ways. Only integer arithmetic
+ * is used.
  */
 
 export type ContentHash = readonly [number, number];

@@ -39,9 +39,9 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. Two disks have the same key if a node restarts from both into the same state, and the checker
- * sees the same ballots on both. A node restores its records one by one, so the keys stay equal when the same records
- * are appended to both disks. If the bounds allow no crash, the key is empty.
+ * The disk of a node. `key` is the same for equivalent disks. Two disks are equivalent if they restart the node into
+ * the same state, and show the checker the same ballots. They stay equivalent when the same records are appended to
+ * both, since a node restores its records one by one. If the bounds allow no crash, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -148,8 +148,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // This ignores violations in the step itself. The search reports them when it takes the same step without a
-      // crash.
+      // Violations caused by the step are ignored here. The search also takes this step without a crash, and reports
+      // them then.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

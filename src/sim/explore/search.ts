@@ -154,8 +154,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * The violating step at this depth. If there are several, the one with the lowest fingerprint is kept, so that the
-   * result does not depend on the number of threads.
+   * A step at this depth that violates a property, or null. Among several such steps, the search keeps the step whose
+   * resulting state has the lowest fingerprint. That way, the result does not depend on the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */

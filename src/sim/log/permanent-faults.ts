@@ -179,8 +179,8 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * Drops all messages from replicas to a client for a while. Afterwards only the leader's messages get through, so
- * replies that other replicas forward are still lost.
+ * Cuts a client off from the replicas' replies. For a while, all messages from replicas to the client are dropped. Then
+ * the link from the leader heals, but the other links stay cut. So any reply that another replica forwards is lost.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;

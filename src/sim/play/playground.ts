@@ -47,8 +47,9 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker for the same records. When a step receives a forged message, `judge` waits forever for the step
-   * that sent it. This checker does not wait, since it gets those steps with their `cause` cleared.
+   * A second checker, which can continue after a forged message. `judge` cannot: it waits forever for the step that
+   * sent the message. This checker gets the same records, except that a step that receives a forged message has no
+   * `cause`.
    */
   lenientJudge: Judge;
   /** Explanations of the current command. They also name the faults that have affected its messages. */
@@ -298,15 +299,17 @@ const withoutInjectedCause = (record: TraceRecord): TraceRecord =>
     : record;
 
 /**
- * Whether a single acceptor is responsible for this property. No forged message can make a correct acceptor violate it.
+ * Whether the property is a rule that each acceptor must follow by itself. A correct acceptor follows these rules even
+ * if it receives forged messages.
  */
 const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict of the playground. While `judge` waits for the steps that sent forged messages, `lenient` is
- * consulted too. A violation found by `lenient` is certain only if a single acceptor broke its own rules. Forged
- * messages could have caused any other violation, so its verdict is 'unknown'.
+ * Returns the verdict of the playground. Normally this is the verdict of `judge`. But after a forged message, `judge`
+ * is stuck waiting for the step that sent the message, so `lenient` is asked as well. A violation from `lenient` counts
+ * only if an acceptor broke its own rules. Any other violation could be due to the forged message, and gives the
+ * verdict 'unknown'.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());

@@ -97,8 +97,8 @@ type MessageParser = {
   parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
   readonly syntaxes: readonly string[];
   /**
-   * Parses a sender with an explicit disk: "a1#9" is a1 with its ninth disk. With a disk that a1 does not have now, a
-   * scenario can forge a message from an earlier run.
+   * Parses a sender and its disk: "a1#9" means a1 with its ninth disk. A scenario can forge a message from an earlier
+   * run by naming a disk other than the sender's current disk.
    */
   parseSender(
     sender: string,

@@ -191,8 +191,8 @@ function acceptorStatusOf(configuration: MemberConfiguration | null): Message | 
 }
 
 /**
- * Parses "a2#3": node a2 with its third disk. Naming a disk that the node never had simulates a message from another
- * run.
+ * Parses a node with its disk: "a2#3" means the third disk of node a2. A scenario may name a disk that the node never
+ * had, to simulate a message from another run.
  */
 export function parseNodeWithDisk(
   text: string,

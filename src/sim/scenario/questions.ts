@@ -1,7 +1,7 @@
 /**
- * Questions that students ask, parsed from questions.txt. Each has an answer, and a run that demonstrates the Paxos
- * rule that the answer relies on. A second run delivers the same messages without that rule, and ends at the worst
- * violation.
+ * Questions that students ask, parsed from questions.txt. Each answer relies on a rule of Paxos, and two runs
+ * demonstrate that rule. The first run follows the rule. The second run delivers the same messages to a version without
+ * the rule, and ends at the worst violation.
  */
 import { createJudge } from '../../checker/judge.js';
 import type { PropertyName } from '../../checker/verdict.js';

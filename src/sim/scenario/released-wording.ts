@@ -8,7 +8,10 @@ import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
-/** Pairs of old and current wording, for texts that cannot be compared by their facts (see `factsOf`). */
+/**
+ * Pairs of old and current wording. Some sentences need no pair, since they are compared only by the nodes, numbers and
+ * other facts that they mention (see `factsOf`).
+ */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   ['has a disk that lies', 'has a lying disk'],
   ['not the disk of that seat', 'its sender has another disk than before'],

@@ -148,6 +148,6 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 
-/** Updates the wording for a broadcast's configuration. Earlier versions wrote "table 0 of a1 a2". */
+/** Replaces "table", which earlier versions wrote for a broadcast's configuration, as in "table 0 of a1 a2". */
 export const withCurrentConfigurationWords = (words: string): string =>
   words.replace(/\btable(?= \d|$)/g, 'configuration').replace(/\bno table\b/, 'no configuration');

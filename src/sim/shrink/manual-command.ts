@@ -85,8 +85,8 @@ export function nodesOf(action: ManualAction): readonly NodeId[] {
 }
 
 /**
- * Returns the ballot of the proposer that sent this request or receives this reply. For a rejection, this is the
- * rejected ballot, not the promised one.
+ * Returns the proposer's ballot in a message to or from a proposer. A rejection contains two ballots; this returns the
+ * rejected ballot, not the ballot that the acceptor has promised.
  */
 export function proposerBallotOf(message: Message): Ballot | null {
   if ('ballot' in message) return message.ballot;

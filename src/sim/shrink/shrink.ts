@@ -122,8 +122,10 @@ function reproduceViolation(
 }
 
 /**
- * Reproduces a violation with as few decrees as possible. It first tries each decree in the violation's evidence alone,
- * then all decrees, then all decrees and the election.
+ * Reproduces a violation with as few decrees as possible. Tries these parts of the trace, in order:
+ * - a single decree, for each decree that the violation's evidence mentions
+ * - all decrees
+ * - all decrees and the election
  */
 function reproduceSingleDecreeViolation(
   trace: readonly TraceRecord[],

@@ -218,8 +218,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the groups of voters to try removing. Each group is a pair, since removing two voters lowers the majority by
- * one. If removing a pair would leave fewer than `votersMin`, each group is a single voter.
+ * Returns the groups of voters that the shrinker tries to remove. Voters are removed in pairs, since that makes a
+ * majority one vote smaller. If that would leave fewer than `votersMin` voters, they are removed singly instead.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

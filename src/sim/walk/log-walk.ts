@@ -121,8 +121,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Lets a replica ask every other replica for decisions, even those that are otherwise unreachable. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A follower asks for decisions only if it knows of a missing slot. The election timeouts make it forget its leader,
-  // so that it asks in any case.
+  // A follower that has a leader asks for decisions only if it knows that it is missing a slot. To make it ask
+  // regardless, the walk fires election timeouts until the follower forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -169,11 +169,11 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise a replica
- * joins, leaves or replaces another one.
+ * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
+ * request adds, removes or replaces a member.
  *
- * A pending change might be decided much later, and a quorum must remain even then. So the walk requests overlapping
- * changes only while all members have their disks.
+ * The walk may request a change while another change is still pending, but only if all members have their disks. The
+ * reason is that a pending change might be decided much later, and must leave a quorum even then.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -202,8 +202,9 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Arranges that only the replicas about to stop know the latest decisions. Either they decide the slots among
- * themselves, or they receive the decisions from the leader without having voted.
+ * Makes the replicas in `gone` the only ones that know the latest decisions. This happens in one of two ways. Either
+ * these replicas decide the slots among themselves, or they do not vote at all and then get the decisions from the
+ * leader.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -231,8 +232,9 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Runs the last steps before the replicas in `gone` stop for good. Replicas may restart. Then the replicas in `gone`
- * elect a surviving replica as leader, usually while the other survivors are cut off.
+ * Sets up a difficult moment for the replicas in `gone` to stop for good. First, some replicas may restart. Then a
+ * replica that will survive becomes leader with the votes of the replicas in `gone`. The other survivors are usually
+ * cut off during this election.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;

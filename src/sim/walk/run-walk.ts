@@ -134,8 +134,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // After a second log was bootstrapped, a replica of the old log may wait for the old members forever. In that case
-  // the walk stops no nodes and sends no more requests at its end.
+  // If the walk has bootstrapped a second log, a replica left over from the first log may wait forever for its old
+  // members. Such a walk therefore skips its usual ending: it stops no nodes, and sends no final requests.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);

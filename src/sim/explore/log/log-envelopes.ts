@@ -26,8 +26,8 @@ export type LogEnvelope = RequestMessage | ReplyMessage;
 export type LogEnvelopes = InternTable<LogEnvelope>;
 
 /**
- * Maximum number of envelopes in an exploration. The limit lets a cache pack an envelope and the state of its receiver
- * into one number.
+ * Maximum number of envelopes in an exploration. With this limit, an envelope's id and its receiver's state id fit into
+ * a single number, which serves as a cache key.
  */
 export const logEnvelopesMax = 2 ** 16;
 

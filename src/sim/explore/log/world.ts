@@ -270,7 +270,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, r${other} ${batchWords(all[other]?.executedValues[slot] ?? '')}`;
       findings.push({ property: 'agreement', text });
     }
-    // Once a value is chosen, every higher ballot proposes it again. So a quorum of acceptors must still hold it.
+    // A chosen value was accepted by a quorum. Higher ballots can only propose the same value again, so that quorum
+    // must still hold the value now.
     if (holding >= phase2) continue;
     const text = `${what}, but ${formatQuantity(holding, 'acceptor')} accepted it, and a quorum needs ${phase2}`;
     findings.push({ property: 'learned-means-chosen', text });

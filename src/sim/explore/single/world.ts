@@ -192,7 +192,10 @@ function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLin
   };
 }
 
-/** Creates a receiver for one other thread. It translates that thread's part numbers into its own, in place. */
+/**
+ * Creates a function that receives states from one other thread. A state is a list of ids of its parts, and each thread
+ * assigns its own ids. So the function overwrites the sender's ids with the ids of this thread.
+ */
 function createStateReceiver({
   layout,
   envelopes,
