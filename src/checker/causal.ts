@@ -232,8 +232,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the node whose unreported step may have influenced what this process recovered from its disk, or null. Only
-   * the disk links a restarted process to the steps before its restart.
+   * Finds out whether a restarted process depends on an unreported step. It can depend on earlier steps only through
+   * what it recovers from its disk. Returns the node that took the unreported step, or null if there is no such step.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -295,8 +295,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, the latest first. Stops after the first one that has a delivered record,
-   * since that incarnation has already waited for all older ones.
+   * Yields the node's earlier incarnations, from newest to oldest. Stops after an incarnation that has already had a
+   * record delivered. Older incarnations need no check, since that record has already waited for them.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -40,7 +40,10 @@ export type Violation = {
 
 export type Verdict = {
   readonly state: 'holds' | 'violated' | 'unknown';
-  /** The earliest violations up to a limit, plus the first one of each property. `violationCount` counts all. */
+  /**
+   * The earliest violations, up to a limit. The first violation of each property is included even beyond that limit.
+   * `violationCount` also counts the violations that are left out.
+   */
   readonly violations: readonly Violation[];
   readonly violationCount: number;
   /** Reasons for an unknown verdict, as sentences without a full stop. A violated verdict lists them, too. */

@@ -60,8 +60,8 @@ export class Explorer {
   }
 
   /**
-   * Learns from a played schedule. If a node showed a new behaviour, keeps the commands up to the last one that caused
-   * a new behaviour. Later schedules may begin with these commands.
+   * Learns from a played schedule. If a node showed a new behaviour, the schedule is cut after its last new behaviour
+   * and saved. Later schedules may begin with the saved commands.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

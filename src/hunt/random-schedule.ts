@@ -71,7 +71,10 @@ export async function playRandomSchedule(
   const names = cluster.nodes.map(({ name }) => name);
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
-  /** For each link, a number n: its messages are delayed by 2^(n-1) to 2^n commands. So some links are always slow. */
+  /**
+   * Each link gets a fixed random exponent n, so that some links are always slow. A message on the link is delayed for
+   * between 2^(n-1) and 2^n commands of the schedule.
+   */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
     const spread = spreads.get(`${from} ${to}`) ?? random.between(0, spreadMax);

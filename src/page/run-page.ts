@@ -37,12 +37,18 @@ export class RunPage {
   #story: RunStory;
   #branch: Branch | null = null;
   #row = 0;
-  /** The node that the user selected. The next change applies to it, or to the acting node if this is null. */
+  /**
+   * The node that the user selected, and to which the next what-if change applies. If this is null, the change applies
+   * to the node that acts in the current event.
+   */
   #chosenNode: NodeId | null = null;
   #node: NodeId | null = null;
   #whatIf: WhatIf | null = null;
   #replayTimer: ReturnType<typeof setInterval> | null = null;
-  /** A cache of the moments used last. Each step needs two, to mark what changed since the previous row. */
+  /**
+   * A cache of recently shown moments of the run. Showing a row needs two moments, its own and the previous row's, in
+   * order to mark what changed.
+   */
   #moments: readonly { readonly story: RunStory; readonly moment: PastMoment }[] = [];
 
   constructor(records: readonly TraceRecord[], fromMs: number) {

@@ -273,8 +273,9 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Losses since the last message that arrived, by sender and receiver. */
   readonly #lossesInARow = new Map<number, number>();
   /**
-   * The sender's highest step number among the messages that have arrived, by receiver and then by sender incarnation.
-   * A message with a lower number was reordered.
+   * Detects reordered messages. Each message carries the number of the step that sent it. This map holds the highest
+   * number received so far, by receiver and then by the sender's incarnation. A message that arrives with a lower
+   * number was reordered.
    */
   readonly #latestSteps = new Map<NodeId, Map<number, { step: number }>>();
 

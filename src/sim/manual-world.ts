@@ -212,8 +212,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Removes the messages held at receivers that have exited. This includes the node `restarted`, which is already running
- * again.
+ * Discards held messages whose receiver has exited. The node `restarted` counts as exited, although it is already
+ * running again.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -28,7 +28,7 @@ type CertificateNames = {
 };
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation' | 'callVerb'> & {
-  /** Returns the node behind the proposer id of a ballot. In a log, that id is a member id. */
+  /** Converts the proposer id in a ballot to a node id. The two differ in a log, where ballots contain member ids. */
   nodeOf(node: NodeId): NodeId;
 };
 

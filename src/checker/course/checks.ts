@@ -201,7 +201,10 @@ type MissingLines = {
   readonly first: { readonly value: string; readonly line: number } | null;
 };
 
-/** Counts the lines of `here` that are missing in `there`, and returns the first of them. Duplicates count, too. */
+/**
+ * Counts the lines that `here` has and `there` lacks, and returns the first such line. Each copy of a line counts:
+ * three copies in `here` and one in `there` make two missing lines.
+ */
 function missingLines(here: ReadonlyMap<string, Tally>, there: ReadonlyMap<string, Tally>): MissingLines {
   let count = 0;
   let first: MissingLines['first'] = null;

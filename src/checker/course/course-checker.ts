@@ -17,7 +17,7 @@ import { getOrAdd } from '../../paxos/update.js';
 type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
-  /** The value of `submittedCount` at the last moment when a quorum of acceptors was running. */
+  /** Follows `submittedCount` while a quorum of acceptors is running, and is frozen while there is no quorum. */
   countWithQuorum: number;
 };
 

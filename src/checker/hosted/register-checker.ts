@@ -141,7 +141,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Another write contradicts the read only if it began after the write of the value read was acknowledged.
+  // Suppose the read returned the value of a write W. Another write contradicts the read only if that write began after
+  // W was acknowledged.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -302,9 +303,13 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Returns the operations that still matter after the moment `at`: the write of the value that was current then, all
- * later operations, and earlier unanswered ones, which may still take effect. Returns null if the operations before the
- * moment include both a failed `cas` and an unanswered one, since the unanswered one might be why the `cas` failed.
+ * Cuts the history at the moment `at`, and returns the operations that still matter:
+ * - the write of the value that was current at that moment
+ * - earlier operations without an answer, since they may still take effect
+ * - all later operations
+ *
+ * Returns null if the part before the cut has both a failed `cas` and an unanswered operation. The unanswered operation
+ * might be the reason why the `cas` failed.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -324,7 +329,7 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Returns the history as it was at position `place`: without later calls, and without later answers. */
+/** Returns the history as it was known at position `place`. Later calls and later answers are left out. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
@@ -369,8 +374,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the answer of `one` may depend on the write in the second argument. A failed `cas` does not depend on it if
- * another write had certainly replaced the written value before the `cas` began.
+ * Whether a write (the second argument) may explain the answer of the operation `one`. A write cannot explain a failed
+ * `cas` if its value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -30,7 +30,7 @@ type RegisterValue = {
 /** Values in order. Each value directly replaced the previous one, so no other value can come between them. */
 type ValueChain = readonly RegisterValue[];
 
-/** Assumptions about the order that the search makes, so that each failed `cas` has a possible position. */
+/** What the search assumes about the order of operations, to make room for each failed `cas`. */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
@@ -77,8 +77,8 @@ export function checkLinearizable(accesses: readonly RegisterAccess[]): boolean 
 }
 
 /**
- * Separates the operations that certainly took effect from the writes that might not have. An unanswered write
- * certainly took effect if its value was seen by an operation that certainly did.
+ * Splits the operations into those that certainly took effect, and writes that might not have. An answered operation is
+ * certain. An unanswered write becomes certain, too, if a certain operation saw its value.
  */
 function splitByCertainty(accesses: readonly RegisterAccess[]): {
   readonly certain: readonly RegisterAccess[];

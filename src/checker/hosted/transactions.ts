@@ -78,7 +78,7 @@ type Anomaly = {
 const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
-/** If the order of the writes after a read is unknown, the read gets edges to at most this many of them. */
+/** Several writes may follow a read in an unknown order. The read then gets edges to at most this many writes. */
 const unorderedWritesMax = 8;
 
 const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
@@ -351,9 +351,9 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Links the reader with the writes that certainly came after the version that it read. If it read the initial
-        // version, that is every write. Otherwise it is each write that began after the version's own write was
-        // answered.
+        // Adds an edge from the reader to each write that is certainly newer than the version that it read. If it read
+        // the initial version, every write is newer. If it read the version of a write W, the newer writes are those
+        // that began after W was answered.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))

@@ -37,8 +37,9 @@ export type ReportedSnapshot = {
 };
 
 /**
- * The first report of the state at a slot. If the checker computed the state itself, `origin.node` of its evidence is
- * null. The text is not kept in that case, since it may be long.
+ * The reference state for a slot, with which later reports are compared. It is the first state that a replica reported,
+ * unless the checker has computed the state itself. A computed state has null as `origin.node` in its evidence. Its
+ * text is not kept, since the text may be long.
  */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 

@@ -259,7 +259,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // One of the replicas served the read from a state that the checker does not know, so the answer might be right.
+    // The answer matches no known state. But it might still be right, if a replica served the read from a state that
+    // the checker does not know.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;

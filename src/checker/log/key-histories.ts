@@ -1,7 +1,8 @@
 /**
- * Checks linearizability key by key, using only the clients' calls and answers and not the replicated log. This works
- * for apps whose operations use one key each. Calls and answers are ordered by a monotonic clock, so every violation is
- * proven. If the search for a key takes too long, this check skips the key; the checks that use the log still apply.
+ * Checks linearizability for each key separately. This check ignores the replicated log, and uses only the clients'
+ * calls and answers. It works for apps in which each operation uses one key. Calls and answers are ordered by a
+ * monotonic clock, so a violation found here is certain. If the search for a key takes too long, the key is skipped.
+ * The checks that use the log still cover that key.
  */
 import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -27,8 +28,8 @@ type KeyHistory = {
 };
 
 /**
- * How much later than other clients' records a client's record may arrive. If a record is even later, its key is no
- * longer checked.
+ * A client's record may arrive up to this much later than the records of other clients. If a record is delayed for
+ * longer, the key of its operation is no longer checked.
  */
 const reportDelayMaxMs = 1_000;
 
@@ -203,11 +204,13 @@ function createAppModel(app: AppName): SequentialModel {
   };
 }
 
-// Checks linearizability without the replicated log (Wing & Gong 1993, with Lowe's just-in-time linearization of 2017):
-// could a single object, executing one operation at a time, have given these answers? The search keeps all possible
-// states of the object. With each state it keeps the operations that have taken effect but are not answered yet. An
-// unanswered operation may take effect at any time, or never. Whenever all operations are answered, the search needs
-// only the states, so earlier events can be dropped.
+// Checks linearizability without the replicated log. The question is whether a single object, executing one operation
+// at a time, could have given these answers. The algorithm is Wing & Gong (1993), with Lowe's just-in-time
+// linearization (2017).
+//
+// An unanswered operation may take effect at any time, or never. So the search keeps all possible states of the object.
+// For each state, it also keeps the unanswered operations that have already taken effect. Whenever all operations are
+// answered, the states alone are enough, and earlier events can be dropped.
 
 /** An object that executes one operation at a time. A state is a text, and equal states have equal texts. */
 export type SequentialModel = {

@@ -157,8 +157,8 @@ const propertyOf = (name: LogPropertyName): PropertyDescription => properties[na
 
 export const logPropertyNames = allPropertyNames.filter((name) => propertyOf(name).isBroadcastOnly !== true);
 /**
- * Names of the properties of an atomic broadcast. Those about state machines are left out, since a broadcast executes
- * nothing.
+ * The properties that are checked in an atomic broadcast. A broadcast executes nothing, so properties about state
+ * machines are left out.
  */
 export const broadcastPropertyNames = allPropertyNames.filter((name) => propertyOf(name).broadcastSentence !== null);
 

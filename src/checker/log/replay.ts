@@ -111,8 +111,8 @@ export class LogReplay {
   }
 
   /**
-   * Continues from a replica's state. This is needed if the dashboard attached in the middle of the run and so does not
-   * know the values of earlier slots.
+   * Makes the replay jump ahead to a replica's state. This is needed if the dashboard attached in the middle of the
+   * run, since the values of earlier slots are then unknown.
    */
   resumeFrom({ slot, historyHash, executor, membership }: AppliedState): void {
     this.executeDecidedSlots();
@@ -148,8 +148,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether this is the answer to ending a session that had already ended. Replicas answer such a command without
-   * putting it in a slot. In version 0.1.0, a user could end a session twice.
+   * Whether the operation ended a session for the second time, and got the expected answer. Version 0.1.0 let a user
+   * end a session twice. Replicas answer the second request without putting it in a slot.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);

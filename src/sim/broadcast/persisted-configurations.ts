@@ -68,8 +68,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether this node may lose its disk. Afterwards, the acceptors that are unaware of the latest active configuration
-   * must still be fewer than a quorum.
+   * Whether this node may lose its disk, and with it its knowledge of the latest active configuration. The acceptors
+   * that do not know this configuration must never form a quorum.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

@@ -7,8 +7,8 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 
 /**
- * Maps an acceptor's old id to its new id. It is applied to every `Set` of numbers in a role's state, since acceptor
- * ids occur nowhere else.
+ * Maps an acceptor's old id to its new id. A role's state keeps acceptor ids only in sets. So a renaming is applied to
+ * every `Set` of numbers, and to nothing else.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 

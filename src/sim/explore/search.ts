@@ -314,8 +314,9 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Creates a function that packs states for one other thread. It sends the definition of each part only once. The
-   * matching receiver translates the sender's numbers for these parts into its own.
+   * Creates a function that packs states for one other thread. A state refers to its parts by id, and each thread
+   * assigns its own ids. So the function also sends the definition of each part, but only once. The function from
+   * `createStateReceiver` translates the ids at the other end.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;

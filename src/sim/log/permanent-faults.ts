@@ -239,8 +239,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
 }
 
-// Functions for the final phase of a schedule. Members stop for good, as many as the quorums can spare. New requests
-// must still be answered, including the request to remove the stopped members.
+// The final phase of a schedule stops as many members for good as the quorums can spare. The cluster must still answer
+// new requests, including the request to remove the stopped members.
 
 /**
  * Chooses at random the nodes that remain. Returns null if no node can be spared, or if a membership change may wait

@@ -60,8 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // A quorum counts only replicas that know the members. Without that quorum the log would stall, since the first
-  // replica cannot bootstrap it again.
+  // The remaining quorums must consist of replicas that know the members. Otherwise the log would stall, since the
+  // first replica cannot bootstrap the log a second time.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 

@@ -110,7 +110,10 @@ export function nodeFaultCommand(
     : requestRejected(`${words[0]} is not running`);
 }
 
-/** Parses "p0 a2 | p1 a3 a4". Without a "|", each word is a group, as version 0.1.0 wrote it: "p0,a2 p1,a3,a4". */
+/**
+ * Parses the groups of a partition, such as "p0 a2 | p1 a3 a4". Also accepts the syntax of version 0.1.0, which has no
+ * "|" and one word for each group: "p0,a2 p1,a3,a4".
+ */
 function partitionCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
   const text = words.includes('|') || words.join('').includes('|') ? words.join(' ') : words.join(' | ');
   const fault = parseScenarioFault(cluster, `partition ${text}`);

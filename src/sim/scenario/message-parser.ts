@@ -138,8 +138,8 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
 // Messages of an atomic broadcast.
 
 /**
- * The message forms of a broadcast. They are those of a log, except that `accepted` and `join` are missing, a prepare
- * also names a configuration, and there is a status message.
+ * The message syntax for a broadcast. It differs from the syntax for a replicated log in three ways: a prepare also
+ * names a configuration, `status` is added, and `accepted` and `join` are missing.
  */
 export const broadcastMessageSyntaxes: readonly string[] = [
   'prepare BALLOT from slot N under configuration N of a1 a2#2 a3',

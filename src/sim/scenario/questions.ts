@@ -150,9 +150,10 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // A gallery comment describes all commands up to the next comment, so it is shown after them. A scenario comment
-  // describes the next command, and is shown with it. A scenario's first comment is dropped: it describes the whole
-  // run, as the answer to the question already does.
+  // Where a comment is shown depends on its source:
+  // - A comment from the gallery describes the commands up to the next comment. It is shown after those commands.
+  // - A comment from a scenario describes the next command, and is shown with that command.
+  // - A scenario's opening comment is dropped. It describes the whole run, which the question's answer already does.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -216,7 +217,8 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
     judged = eventCount;
     return judge.verdict().violations.some(({ property }) => property === worst?.property);
   });
-  // Strips what would not help a student: trailing rule numbers such as "(R1, A5)", and any guess after a semicolon.
+  // Shortens the violation's text for students. Drops the paper's labels at the end, such as "(R1, A5)". Also drops
+  // everything after a semicolon, which is only a guess at the cause.
   const text = worst?.text.replace(/(?: \([A-Z]\d[^)]*\)|;.*)$/, '') ?? breaks;
   return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule, the run fails: ${text}.` };
 }

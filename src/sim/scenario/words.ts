@@ -262,7 +262,10 @@ export function describeEffect(
   }
 }
 
-/** Example: "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". The text never says "its own value" for a no-op. */
+/**
+ * Describes a proposal or decision in a slot, such as "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". A value
+ * that was not adopted is described as "its own value", unless it is a no-op.
+ */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   const value = slotValueWords(effect.decree, effect.proposal, ballotText);

@@ -120,7 +120,7 @@ function mergeNodes(script: ShrinkScript, stays: NodeId, leaving: readonly NodeI
   });
 }
 
-/** Reassigns the commands of the nodes in `leaving` to the node `stays`. */
+/** Merges the nodes in `leaving` into the node `stays`: every script command names `stays` in their place. */
 const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readonly NodeId[]): ShrinkScript => ({
   ...script,
   commands: script.commands.map((command) =>
@@ -129,7 +129,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Removes a learner. Each vote that it received goes to the ballot's proposer instead, since proposers count votes too.
+ * Returns one script for each learner, with that learner removed. Votes that went to the removed learner go to the
+ * ballot's proposer instead, since proposers count votes too.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];

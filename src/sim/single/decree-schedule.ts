@@ -135,9 +135,9 @@ function drawFewestNodes(
 }
 
 /**
- * Makes the acceptors choose a value while all their votes are lost, so that no node learns it. Sometimes a long idle
- * period comes first, in which learners ask for the decision. Afterwards, the nodes outside `survivors` are killed, and
- * the others may restart.
+ * Gets a value chosen without any node learning it: the acceptors vote, but their `accepted` messages are lost. Before
+ * that, the cluster sometimes idles for a long time while learners ask for the decision. At the end, the nodes outside
+ * `survivors` are killed, and the survivors may restart.
  */
 function chooseUnlearnedValue(
   decreeFaultContext: SingleDecreeFaultContext,

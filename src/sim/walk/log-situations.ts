@@ -52,8 +52,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
 }
 
 /**
- * All initial members lose their disks and bootstrap a new log, while a replica that joined the old log is still
- * running. The members also ask this replica for decisions.
+ * All initial members lose their disks and bootstrap a new log. A replica that had joined the old log keeps running.
+ * When the members of the new log ask for decisions, they also ask this old replica.
  */
 function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;

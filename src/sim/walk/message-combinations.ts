@@ -126,7 +126,10 @@ function combinationNameOf(code: number): string {
   return `${messageTypes[Math.floor(rest / receiverRoles.length)]}${order} at a ${role}`;
 }
 
-/** Returns the highest ballot in a message. This is the ballot from which a leader learns that it was replaced. */
+/**
+ * Returns the highest ballot in a message. A leader that receives the message compares this ballot with its own, to
+ * find out whether it was replaced.
+ */
 function newestBallotOf(message: Message): Ballot | null {
   if (message.type === 'slot-rejected') return message.promised;
   return message.type === 'decisions' ? message.proposals.reduce(newerBallot, null) : ballotOf(message);
@@ -135,8 +138,8 @@ function newestBallotOf(message: Message): Ballot | null {
 const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
   before === null || compareBallots(ballot, before) > 0 ? ballot : before;
 
-// The expected combinations: at least one in fifty seeds reaches each of them. If one is missing after many seeds,
-// either the protocol has changed or the walks have lost coverage.
+// The combinations that the walks are expected to reach. Each occurs with at least one seed in fifty. If a combination
+// is still missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
 /** For each message type, the roles of its receivers, grouped by the age of the message's ballot. */
 type ExpectedCombinations = {

@@ -200,8 +200,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A node is started twice only in walks where no node stops for good. With both, the walk could not tell how many
-  // nodes must remain.
+  // A walk may run two processes of the same node, or stop nodes for good, but never both. Otherwise it could not tell
+  // how many nodes must remain.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);
@@ -317,10 +317,11 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Runs until all nodes are quiescent, and returns null. On a timeout, returns a text that names the busy node and its
- * pending work, or the problem that `lacks` returns.
+ * Runs until all nodes are quiescent, and then returns null. If time runs out first, returns what is unfinished: either
+ * a busy node and its pending work, or the text from `lacks`.
  *
- * `ask` sends one more client request. The nodes in `gone` stay down, and some other nodes restart from their disks.
+ * At the start, `ask` sends one more client request. The nodes in `gone` stay down, and some other nodes restart from
+ * their disks.
  */
 function runUntilQuiescent(
   walk: RandomWalk,

@@ -231,8 +231,9 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the replica id under which the states of the replica at `place` are stored. All replicas that may not lead
- * share the lowest of their ids, so that their equal states get the same number.
+ * Returns the id under which the states of replica `place` are stored. With symmetry reduction, the replicas that are
+ * not allowed to lead are interchangeable. They all use the lowest id among them, so that equal states get the same
+ * state number.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;

@@ -64,7 +64,10 @@ type AcceptorMove = {
   readonly changesHistory: boolean;
 };
 
-/** A message in flight from an acceptor to another node. */
+/**
+ * A message in flight from an acceptor to another node. `nextStateId` is the acceptor's column once the message is
+ * removed from it.
+ */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
 type AcceptorTransitions = {

@@ -174,7 +174,10 @@ type InternedDefinitions = {
   readonly proposerLearnerLinks: readonly EnvelopeSet[];
 };
 
-/** Creates a sender for one other thread. It remembers which definitions that thread already has. */
+/**
+ * Creates a function that packs states for one other thread. A state refers to its parts by id, so the thread also
+ * needs the definitions of those parts. Each definition is sent only once.
+ */
 function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLinks }: InternedParts) {
   const told = { parcels: 0, nodes: 0, columns: 0, middle: 0 };
   return (states: Int32Array): StateBatch => {
