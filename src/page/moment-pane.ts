@@ -94,8 +94,8 @@ function problemText({ processState, mustAbstain, lossRatio }: NodeView): string
 }
 
 /**
- * Shows the verdict at the selected event. `final` is the verdict at the end of the run; pass null to give no hint of
- * later violations.
+ * Shows the verdict at the selected event. `final` is the verdict at the end of the run, and is used to warn that a
+ * violation comes later. Pass null to leave out that warning.
  */
 export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory): void {
   const verdict = sortAgreementFirst(at);

@@ -121,8 +121,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Nodes started by hand do not know each other's disks, so a message meant for a node's first incarnation can reach a
-  // later one. To test this, the walk delivers copies of the first messages later.
+  // Nodes that are started by hand do not know each other's disks. So a message meant for a node's first incarnation
+  // can reach a later incarnation. To test this, the walk keeps copies of the first messages, and delivers them late.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // The second processes start only after the log exists: two replicas that bootstrap at the same time may both create
