@@ -17,8 +17,8 @@ export type App<State> = {
   execute(state: State, operation: string): string;
   /**
    * Fast path of `execute`: executes the operation from `start` to `end` of a longer text without copying it. The text
-   * contains only ASCII characters and no quotes (`isAsciiWithoutQuotes`). Returns null if the operation needs
-   * `execute`. The state may keep slices of `text` until the next `save`, which copies them.
+   * contains only printable ASCII characters and no double quote (`isAsciiWithoutQuotes`). Returns null if the
+   * operation needs `execute`. The state may keep slices of `text` until the next `save`, which copies them.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

@@ -133,8 +133,8 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * An acceptor's `stateVersion` begins at another multiple of this number after each restart, so that it does not
- * repeat.
+ * After each restart, an acceptor's `stateVersion` begins at another multiple of this number. So promise parts from
+ * before and after a restart practically never have the same version. The multiples wrap around after 2,048 starts.
  */
 export const stateVersionsPerStart = 1 << 20;
 

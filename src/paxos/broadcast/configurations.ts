@@ -56,9 +56,10 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run. They do if no node id appears in them with different disks, or if
- * they share a quorum of members. The second case covers a configuration that no proposer uses yet, which may list
- * another disk for some node.
+ * Whether two configurations belong to the same run. They do if no node has different disks in them. They also do if
+ * they share a quorum of members, because configurations of two different runs share fewer members than a quorum.
+ *
+ * The second test is needed for a configuration that no proposer uses yet, which may list another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

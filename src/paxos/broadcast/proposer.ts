@@ -51,7 +51,10 @@ export type Proposer = {
   /** Whether `probeEarly` has sent an extra probe since the last timer tick. */
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
-  /** The value of `probeCount` when a quorum had first answered, while this proposer still had no configuration. */
+  /**
+   * The value of `probeCount` when a quorum first answered. From then on, the proposer waits a few probes for the
+   * remaining acceptors before it forms the first configuration.
+   */
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` has reached this number. */
   backOffUntilProbe: number;

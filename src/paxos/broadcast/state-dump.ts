@@ -1,7 +1,7 @@
 /**
  * Dumps the state of a running node of an atomic broadcast for a dashboard that attaches later. The dump looks as if
  * the node had just recovered this state from disk. The functions at the end of the file list the node's unfinished
- * work.
+ * work. No function in this file changes the node.
  */
 import { compareBallots, type Slot, slotPlus } from '../ballot.js';
 import type { Effect, PersistRecord } from '../effect.js';

@@ -48,7 +48,7 @@ export const reportedSlotsMax = 256;
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Converts a delay of `lag` probe intervals to ticks of the timer of a candidate or leader. */
+/** Returns how many ticks of the `lead` timer can pass while this proposer sends `lag` probes. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** A leader probes the acceptors once in this number of ticks. */
@@ -78,7 +78,7 @@ export const inFlightMessagesMax = 64;
 export const inFlightSlotsMin = 8;
 /** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
 export const queuedCharactersMax = 4_000_000;
-/** Maximum number of ranges in one `submit-ack`. */
+/** Maximum length of the list `above` in one `submit-ack`. Each range takes two entries. */
 export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */

@@ -5,9 +5,9 @@
  *
  * The seed must never create a second log beside an existing one. So it first proves that no initial member knows a
  * configuration. It probes all of them in two rounds, and goes on only if each answers `bootstrap-empty` in both
- * rounds, from the same disk. A disk never forgets a configuration, so a disk that is empty in the second round was
- * empty before, too. So all these disks were empty at one moment: between the two rounds. Answers to probes from before
- * a restart of the seed do not count.
+ * rounds, from the same disk. A disk that knows a configuration never becomes empty again. So a disk that is empty in
+ * the second round was empty before, too. This means that all the disks were empty at the same moment: between the two
+ * rounds. Answers to probes from before a restart of the seed do not count.
  *
  * A `join` message does not prove that its sender's disk is empty, because the message may be old. Any message that
  * only members send proves that a cluster exists. If the seed is the only initial member, replicas that joined later

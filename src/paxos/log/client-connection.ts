@@ -120,7 +120,10 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
   effects.push(setTimer({ type: 'operation-retry', attempt: connection.tick }, resendTimerWait, attempt));
 }
 
-/** Records that `from` is the leader, because it sent a result. Only the leader sends results. */
+/**
+ * Treats `from` as the leader, because it sent a result. Results come from the leader, or from a replica that forwards
+ * for this client.
+ */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
   connection.isLeaderKnown = true;

@@ -496,8 +496,9 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * A suspended leader resumes when a phase-2 quorum hears no leader and has promised no higher ballot. This proves that
- * no other replica has been elected, because every phase-1 quorum shares a member with this phase-2 quorum.
+ * A suspended leader resumes when a phase-2 quorum hears no leader and has promised no higher ballot. Every phase-1
+ * quorum shares a member with this quorum. So no higher ballot had won an election when the pre-vote began. If a higher
+ * ballot has won since, acceptors reject this leader.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

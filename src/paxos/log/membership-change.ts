@@ -26,9 +26,11 @@ import type { ExecutedCommand, Leader, Replica, Scout } from './state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Number of heartbeats that a member may miss once a change is waiting for its reply. This is more than
- * `missedHeartbeatsMax`, because heavy loss or a slow disk delays replies. With a window of one slot, the waiting
- * change blocks all other commands, so `missedHeartbeatsMax` applies instead.
+ * Number of heartbeats that a member may miss while a change waits for its reply. This limit is higher than
+ * `missedHeartbeatsMax`, because heavy loss or a slow disk causes long pauses between replies. With the lower limit, a
+ * distant member would then never count in time.
+ *
+ * If the window is one slot, the waiting change blocks all other commands. So the lower limit applies in that case.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -92,7 +94,10 @@ function lacksActiveMembers(
   return silent.length > 0;
 }
 
-/** Returns how many heartbeats the leader has sent since it received the last reply of this member. */
+/**
+ * Returns how many heartbeats the leader has sent since it received this member's last reply. Only the heartbeats that
+ * the timer sent count, not extra rounds such as those for reads.
+ */
 const missedHeartbeats = (leader: Leader, member: Member): number =>
   leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
 

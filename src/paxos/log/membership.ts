@@ -271,8 +271,11 @@ export function parseMembershipChange(operation: string): ParsedChange {
 }
 
 /**
- * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Clients do
- * this before they send the command, since replicas of earlier versions refuse names. Other text stays as it is.
+ * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Other text
+ * stays as it is.
+ *
+ * Clients do this before they send the command. Replicas refuse names and must keep doing so, because all versions must
+ * compute the same result.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;

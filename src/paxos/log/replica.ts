@@ -397,7 +397,8 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // The leader proposes in slots that this replica has already compacted, so it must have missed their decisions.
+  // Some of these slots are decided and compacted here, so they get no vote. The sender may not know their decisions.
+  // So this replica sends it a snapshot that covers these slots.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }

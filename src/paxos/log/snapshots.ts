@@ -25,7 +25,10 @@ import {
 import { getOrAdd, update } from '../update.js';
 import type { MemberConfiguration } from '../members.js';
 
-/** Takes a snapshot if one is due. Called after each applied slot. All replicas take snapshots at the same slots. */
+/**
+ * Takes a snapshot if one is due. Called after each applied slot. Replicas with the same `snapshotEvery` take their
+ * snapshots at the same slots.
+ */
 export function takeSnapshotIfDue(replica: Replica, effects: Effect[]): void {
   const { learner, membership, logSettings } = replica;
   if (membership === null || learner.appliedBelow % logSettings.snapshotEvery !== 0) return;

@@ -71,8 +71,8 @@ export type Acceptor = {
   /** One above the highest accepted slot. */
   endSlot: Slot;
   /**
-   * Changes with each accepted value and at each start. Promise parts carry it, so that a scout never combines parts
-   * that describe different states of the acceptor.
+   * Changes at each start, and whenever the acceptor accepts a new value or compacts slots. Each part of a promise
+   * carries this number, so that a scout never combines parts from different states of the acceptor.
    */
   stateVersion: number;
 };
@@ -242,6 +242,7 @@ export type Leader = {
   pendingChange: PendingMembershipChange | null;
   /** The silent members that last blocked a membership change, as a text. It prevents duplicate `blocked` effects. */
   lastInactiveMembersReport: string;
+  /** Number of heartbeats that the timer has sent. Extra rounds, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
   /**
@@ -270,7 +271,7 @@ export type Commander = {
   readonly configuration: MemberConfiguration;
   /** Member ids of the members that have voted. */
   readonly voters: Set<NodeId>;
-  /** The value of the leader's `tick` when the accept was last sent. */
+  /** The value of the leader's `tick` when the accept was first sent. */
   readonly sentInTick: number;
 };
 
@@ -308,7 +309,7 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /** The value of the leader's `heartbeatsSent` when this status arrived. */
+  /** The value of the leader's `heartbeatsSent` when the reply with this `nonce` arrived. */
   readonly heartbeatsAtReply: number;
 };
 
