@@ -15,8 +15,8 @@ export type Pace = {
   readonly baseDelayMaxMs: number;
   readonly timeScale: number;
   /**
-   * Factor for the delay of ring election messages. A token passes a dozen nodes before anything is proposed, which
-   * would keep the user waiting too long at the normal delay.
+   * Factor that shortens the delay of ring election messages. A token passes a dozen nodes before anything is proposed.
+   * At the normal delay, the user would wait too long.
    */
   readonly electionDelayRatio?: number;
 };

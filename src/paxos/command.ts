@@ -54,7 +54,8 @@ export function createCommandFormatter(
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
   /**
-   * `third` is the text between sequence number and operation. It is reused while operations have the same `length`.
+   * `third` caches the text between the sequence number and the operation. That text contains the operation's `length`,
+   * so it is rebuilt whenever the length changes.
    */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {

@@ -64,9 +64,9 @@ export type PaxosProtocol = 'decrees' | 'log' | 'broadcast';
 export type Protocol = PaxosProtocol | 'guests' | 'course';
 
 /**
- * One function for each protocol, called with that protocol's settings. Everything that differs by protocol goes
- * through this type or through a `Record<Protocol, ...>`. So when a protocol is added, the compiler points to every
- * place that needs an entry for it.
+ * Holds one function for each protocol. Each function receives the settings of its protocol. All code that differs by
+ * protocol uses this type or a `Record<Protocol, ...>`. So when a protocol is added, the compiler points to every place
+ * that needs a new entry.
  */
 type ByPaxosProtocol<Result> = {
   decrees(): Result;

@@ -1,6 +1,7 @@
 /**
  * Digest of the protocol code after minification, which removes comments and local names. A recording contains the
- * digest of the code that wrote it. If a replay runs code with another digest, different steps need not mean a bug.
+ * digest of the code that wrote it. If the replaying code has another digest, its steps may differ from the recording
+ * without any bug.
  */
 
 /** The digest of the protocol code. build.mjs replaces this name by the digest. */

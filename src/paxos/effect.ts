@@ -213,7 +213,8 @@ export type NonCheckpointRecord =
   /** Decisions that another replica reported, in consecutive slots. */
   | { readonly type: 'log-decided'; readonly first: Slot; readonly proposals: readonly Proposal[] }
   /**
-   * All slots below `decided` are decided. Unless a `log-decided` record has a slot's value, it is the accepted one.
+   * All slots below `decided` are decided. A slot's decided value is in its `log-decided` record. If there is no such
+   * record, the accepted value is the decided value.
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
@@ -270,10 +271,10 @@ export type LogEffect =
    * This node waits for `nodes`. An empty list ends the wait. A replica that does not know the members yet waits for a
    * member to answer. A leader waits in two cases, both during a membership change.
    *
-   * If `change` is set, the leader does not propose that change yet, because too many of the new members are silent.
+   * If `change` is set, too many of the new members are silent. The leader does not propose that change yet.
    *
    * If `leaving` is set, the leader waits until `nodes` have caught up with the log. Until then the client gets no
-   * answer, and the removed nodes in `leaving` must keep running.
+   * answer. `leaving` lists the removed nodes, which must keep running during the wait.
    */
   | {
       readonly type: 'blocked';

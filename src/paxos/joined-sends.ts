@@ -11,7 +11,7 @@ import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 
 type SendEffect = Effect & { readonly type: 'send' };
-/** Locates the latest send that a later one may still be merged with. `bytes` is the size of its payload. */
+/** The position of a send that could still be merged with a later send. `bytes` is the size of its payload. */
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**

@@ -28,17 +28,18 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings that must be equal at all nodes, for digests and cluster ids. They include the window,
- * because it determines the slot from which new members vote. Batch size and snapshot interval may differ between
- * nodes. In their place the text has the constants of version 0.1.0 (64 and 1000), so that disks and nodes of that
- * version still match.
+ * Serializes the settings that must be equal at all nodes, for digests and cluster ids. The window is included, because
+ * it determines the slot from which new members vote.
+ *
+ * Batch size and snapshot interval may differ between nodes. The text has the constants 64 and 1000 in their place, so
+ * that it still matches disks and nodes of version 0.1.0.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
  * Serializes the settings of an atomic broadcast, for digests and cluster ids. Window, batch size and snapshot interval
- * may differ between nodes: unlike in a log, configurations do not depend on the window. In their place the text has
- * the constants of version 0.1.0.
+ * may differ between nodes, so the text has the constants of version 0.1.0 in their place. Unlike in a log, the window
+ * does not affect configurations.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -6,10 +6,11 @@ import type { Ballot, NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 
 /**
- * A member is a node together with its disk. `seat` is its member id: the node id, plus 100 for each time that the node
- * was a member before. So node 3 has the member ids 3, 103, 203 and so on. Ballots carry member ids instead of node
- * ids. A node that comes back with a new disk has forgotten which ballots it used, and its new member id keeps it from
- * using one again.
+ * A member is a node together with its disk. `seat` is its member id. Node 3 gets the member id 3 when it first becomes
+ * a member, 103 the second time, then 203, and so on.
+ *
+ * Ballots carry member ids instead of node ids. A node that comes back with a new disk has forgotten which ballots it
+ * used. Its new member id ensures that it never reuses a ballot.
  */
 export type Member = {
   readonly node: NodeId;

@@ -47,8 +47,8 @@ export type LogMessage =
       readonly to?: string;
     }
   /**
-   * Phase 2a, for consecutive slots from `first` on. All slots below `decided` are decided. In these slots, the
-   * receiver may apply the values that it accepted at exactly this ballot, but no other values.
+   * Phase 2a, for consecutive slots from `first` on. The message also announces that all slots below `decided` are
+   * decided. From this announcement, the receiver learns only the values that it accepted at exactly this ballot.
    */
   | {
       readonly type: 'slot-accept';
@@ -118,8 +118,8 @@ export type LogMessage =
       readonly text: string;
     }
   /**
-   * A node that does not know the members asks for them. The datagram's header contains the node's disk id. A replica
-   * that does know the members also sends `join`: the reply shows whether the other replica has the same log.
+   * Asks for the members. The datagram's header contains the sender's disk id. Joining nodes send this message.
+   * Replicas that know the members send it, too, because the reply shows whether the receiver has the same log.
    */
   | { readonly type: 'join' }
   /**

@@ -106,8 +106,8 @@ function recordActiveAcceptor(
 }
 
 /**
- * Merges an acceptor's new status into what is known about it. Statuses may arrive out of order, so the configuration
- * with the higher number wins: an acceptor's number never decreases.
+ * Merges an acceptor's new status into its earlier report. Statuses may arrive out of order. An acceptor's
+ * configuration number never decreases, so the configuration with the higher number is kept.
  */
 function mergeAcceptorStatus(
   before: AcceptorReport | null,
@@ -167,7 +167,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // A proposer that did not form the first configuration itself backs off, because the one that did will campaign.
+    // If another proposer formed the first configuration, that proposer will campaign. So this proposer backs off.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -308,9 +308,10 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration on disks written by version 0.1.0, which did not record it. If such an acceptor has
- * promised a ballot, some configuration was active. The function assumes that it is the one that most acceptors
- * persisted. A quorum must then persist these members again under a new number.
+ * Guesses the active configuration from acceptors with disks of version 0.1.0. That version did not record which
+ * configuration is active. But if such an acceptor has promised a ballot, some configuration must have been active. The
+ * guess is the configuration that most acceptors persisted. A quorum must then persist its members again under a new
+ * number.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>

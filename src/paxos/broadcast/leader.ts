@@ -346,8 +346,8 @@ function checkQuorum({ quorum }: Proposer, leader: Leader): boolean {
 }
 
 /**
- * Sends a heartbeat to the acceptors. It also announces decisions: in slots below `decided`, a value that an acceptor
- * accepted at this ballot is decided.
+ * Sends a heartbeat to the acceptors. The heartbeat also announces that all slots below `decided` are decided. If an
+ * acceptor accepted a value in such a slot at this ballot, that value is the decision.
  */
 function sendHeartbeat({ groupMembers }: Proposer, leader: Leader, effects: Effect[]): void {
   leader.nonce++;

@@ -27,8 +27,8 @@ export type Proposer = {
   session: number;
   probeCount: number;
   /**
-   * The network's delay, measured in probes: how many more probes this proposer sends before the answer to one arrives.
-   * It is 0 on a fast network.
+   * The network's delay, measured in probes. For example, 2 means that this proposer sends two more probes before a
+   * probe is answered. It is 0 on a fast network.
    */
   probesOutstanding: number;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
@@ -125,7 +125,8 @@ export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
   /**
-   * The first slot of phase 1. Lower slots are decided, and every quorum has an acceptor that knows their decisions.
+   * Phase 1 covers the slots from this one on. Lower slots are decided. Every quorum contains an acceptor that knows
+   * those decisions.
    */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;

@@ -52,7 +52,10 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
   return { recovered, effects };
 }
 
-/** Returns the consecutive slots from `first` on that can share a record: same ballot, same `isAcceptedHere`. */
+/**
+ * Returns the consecutive slots from `first` on that fit in one record. All of them have the same ballot and the same
+ * `isAcceptedHere`.
+ */
 function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
   const range: SlotState[] = [];
   for (let entry = entries.get(first); entry !== undefined; entry = entries.get(slotPlus(first, range.length))) {

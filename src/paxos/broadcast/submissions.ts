@@ -112,7 +112,7 @@ export function sendSubmitAcks(
  * Number of resends after which values are forwarded. Fewer resends are normal, because messages are lost or queued.
  */
 const resendsBeforeForwarding = 5;
-/** A client that has sent nothing for this number of probes is assumed to have got its answer or given up. */
+/** After this many probes without a request, the proposer assumes that a client has its answer or has given up. */
 const silentClientProbes = 10;
 /** Forwarding ends after this number of probes, because the client may be able to reach the leader again. */
 const forwardingProbesMax = 100;

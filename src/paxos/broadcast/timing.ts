@@ -29,7 +29,7 @@ export const reportsWithoutLeaderMax = 3;
  * them, or activates a configuration that they have not persisted.
  */
 export const configurationWaitProbes = 3;
-/** After a preemption, a proposer waits for this number of probes before it campaigns again. */
+/** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
  * Maximum amount by which one late answer raises `probesOutstanding`. The limit keeps a single very late answer from
@@ -44,7 +44,7 @@ export const promisePartsMax = 32;
 export const reportedSlotsMax = 256;
 /**
  * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
- * `checkQuorumTicks` ticks. On a slow network, `ticksForProbes` is added to both.
+ * `checkQuorumTicks` ticks. On a slow network, the network's delay is added to both numbers (see `ticksForProbes`).
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
@@ -118,7 +118,10 @@ const earlyRepliesMax = 64;
 
 export const createRetransmissionTimeout = (): RetransmissionTimeout => ({ ticks: 1, earlyReplies: 0 });
 
-/** Records that `late` of `all` messages in flight are overdue. Returns true if the sender should reduce its window. */
+/**
+ * Adapts the timeout: `all` messages are in flight, and `late` of them are overdue. Returns true if the sender should
+ * reduce its window.
+ */
 export function recordOverdueMessages(timeout: RetransmissionTimeout, late: number, all: number): boolean {
   if (late < 2 || late * 2 <= all) return false;
   timeout.earlyReplies = 0;

@@ -306,8 +306,8 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, whose replies show whether they have the same log. Called as soon as this replica
- * knows the members, so that its first campaign need not wait for these replies.
+ * Sends `join` to all other replicas, to find out which of them have the same log. Called as soon as this replica knows
+ * the members, so that its first campaign need not wait for the replies.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -315,8 +315,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Compares another replica's configurations with this replica's, to find out whether both have the same log. If they
- * do, this replica asks the other for decisions, because it has ignored that replica's messages until now.
+ * Finds out whether the sender of a `join-reply` has the same log, by comparing configurations. This replica may have
+ * ignored the sender's messages until now. If so, and if the log is the same, it asks the sender for decisions.
  */
 export function handleLogIdentity(
   replica: Replica,

@@ -8,8 +8,8 @@ import type { TimerWait } from '../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../command.js';
 
 /**
- * The interval (one tick) of the resend timer. An operation is resent after two ticks without a result, since a result
- * could not arrive much sooner.
+ * The interval of the resend timer, called a tick. An operation is resent after two ticks without a result, because a
+ * result could not arrive much sooner.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
@@ -101,8 +101,8 @@ export function sendOperations(
 }
 
 /**
- * Replaces each operation's string by a slice of the sent text, to save memory. These strings were built by
- * concatenation, and V8 would otherwise keep all their small pieces, for thousands of operations.
+ * Saves memory by replacing each operation's string with a slice of the sent text. The original strings were built by
+ * concatenation, and V8 keeps such a string as many small pieces. That adds up over thousands of operations.
  */
 function sliceOperationTexts(commands: string, written: readonly Operation[], ends: readonly number[]): void {
   for (let index = 0; index < written.length; index++) {
@@ -132,9 +132,9 @@ export function recordReply(connection: Connection, from: NodeId): void {
 }
 
 /**
- * Follows a redirect: operations that were sent to `from` are sent to `leader` instead. Returns these operations. The
- * result is empty if no unanswered operation is waiting on `from`. That happens if the redirect is stale, or answers a
- * resend that went to all replicas.
+ * Follows a redirect: operations that were sent to `from` now go to `leader`. Returns these operations, for the caller
+ * to resend. The list is empty if no operation waits for an answer from `from`. That happens if the redirect is stale,
+ * or if it answers a resend that went to all replicas.
  */
 export function followRedirect(
   connection: Connection,

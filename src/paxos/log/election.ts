@@ -57,8 +57,8 @@ export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effec
 }
 
 /**
- * Records that the leader of this ballot is alive. Once this replica has promised a candidate's ballot, it treats the
- * candidate as the leader, which gives the candidate one election timeout to win.
+ * Records that the leader of this ballot is alive. A candidate counts as the leader, too, once this replica has
+ * promised its ballot. That gives the candidate one election timeout to win.
  */
 export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]): void {
   const { leadership } = replica;
@@ -172,9 +172,9 @@ export function handlePreVoteReply(
 const preVoteReplyAgeMax = 100;
 
 /**
- * Campaigns if the pre-vote is won, that is, if a phase-1 quorum hears no leader. With flexible quorums, a phase-2
- * quorum must also have replied, whatever its answers. Otherwise a candidate that cannot decide anything might replace
- * a leader that can.
+ * Campaigns if the pre-vote is won, that is, if a phase-1 quorum hears no leader. In addition, a phase-2 quorum must
+ * have replied, with any answer. This matters with flexible quorums: a candidate that cannot reach a phase-2 quorum
+ * could decide nothing, so it must not replace a working leader.
  */
 function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { leadership } = replica;
@@ -289,8 +289,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot in which a value from a promise may still be adopted. The leader has already proposed in the
- * earlier slots, and must not change these proposals at the same ballot.
+ * Returns the first slot in which the leader may still adopt a value from a promise. In earlier slots it has already
+ * proposed, and a proposal must not change within a ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -429,9 +429,9 @@ export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, ef
 }
 
 /**
- * Steps down if another replica sends a decision with a higher ballot. Safety depends on this. The higher ballot may
- * have chosen a value other than this leader's in that slot. If the leader went on, its heartbeat would say "decided
- * below slot k", and followers would apply the value that they accepted from this leader.
+ * Steps down if another replica sends a decision with a higher ballot. Safety depends on this, because the decided
+ * value may differ from the value that this leader proposed in the slot. If the leader went on, its heartbeat would
+ * announce the slot as decided. Followers would then apply this leader's value instead of the decided value.
  */
 export function stepDownIfDecisionsPreempt(
   replica: Replica,

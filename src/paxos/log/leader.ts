@@ -64,8 +64,9 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 }
 
 /**
- * Proposes in as many slots as the window, the promises and the waiting commands allow. Each slot gets the value that a
- * promise reported for it, or else a no-op if the slot is a gap, or else the next batch of commands.
+ * Proposes in as many slots as the window, the promises and the waiting commands allow. If a promise reported a value
+ * for a slot, the leader proposes that value. A gap below a reported slot gets a no-op. Later slots get batches of
+ * commands.
  */
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
@@ -135,14 +136,14 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // A membership change takes effect one window later. If no commands wait, no-ops fill the slots until then.
+  // A membership change takes effect `window` slots later. If no commands wait, no-ops fill the slots up to that point.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
 
 /**
- * Whether to leave this slot empty, for the preset that shows how a gap is repaired. A slot for which a promise
- * reported a value is never left empty, because that value might have been chosen.
+ * Whether to leave this slot empty on purpose. A preset uses this to show how a gap is repaired. If a promise reported
+ * a value for the slot, the slot is never left empty, because that value might have been chosen.
  */
 function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Scout, slot: Slot): boolean {
   const isMeant = slot === logSettings.skipSlot && slot >= scout.endSlot;
@@ -150,9 +151,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a gap: a slot that the leader has skipped, and that keeps all later slots from being applied. If the same gap
- * exists at two heartbeats in a row, the leader proposes the next batch in it, or a no-op if no command waits. That is
- * safe, because the leader has proposed nothing else in that slot at this ballot.
+ * Fills a gap: a slot that the leader has skipped. Later slots cannot be applied until the gap is filled. The leader
+ * waits until it sees the same gap at two heartbeats in a row. Then it proposes the next batch in that slot, or a no-op
+ * if no command waits. That is safe, because the leader has proposed nothing else in that slot at this ballot.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;
@@ -284,8 +285,8 @@ function fitsSameDatagram(
   return others.length === to.length && others.every((node, index) => node === to[index]);
 }
 
-// The queue of commands that wait for a slot. It stores the batch texts of the clients' requests, not single commands.
-// The batch of a slot joins whole texts and never splits one.
+// The queue of commands that wait for a slot. Each entry is a batch text from a client's request, not a single command.
+// The leader joins whole entries into the batch of a slot, and never splits an entry.
 
 function createCommandQueue(): CommandQueue {
   return { commandTexts: [], commandCounts: [], firstWaitingIndex: 0, commandCount: 0, characterCount: 0 };

@@ -182,13 +182,13 @@ export function reportChatLines({ learner }: Replica, effects: Effect[]): void {
 // a snapshot if the sender has compacted these slots. A replica never reports accepted values as decisions, because
 // they are only votes.
 
-/** Asks the replica `from` for missing slots, if any of them is known to be decided. At most one request is pending. */
+/** Asks the replica `from` for decisions, if this replica knows that it is behind. At most one request is pending. */
 export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: Effect[]): void {
   const { learner, snapshots } = replica;
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // The next slot is decided, but cannot be applied until its members are known. A catch-up request would not help.
+  // If the next slot is decided, this replica only lacks the members to apply it. A catch-up request would not help.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
@@ -215,8 +215,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // This replica cannot apply decisions until it knows the initial members, so it asks for them, too. A snapshot
-      // would contain the members, but a replica that has compacted nothing replies with decisions instead.
+      // This replica also asks for the initial members, because it cannot apply decisions without them. It cannot count
+      // on getting them from a snapshot: a replica that has compacted nothing replies with decisions only.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;

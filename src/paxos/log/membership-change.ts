@@ -3,9 +3,11 @@
  *
  * Proposing: once a change takes effect, only the new members decide slots, including any further change. If too few of
  * them are running, the cluster never decides again. So the leader first needs heartbeat replies from enough new
- * members to form a phase-1 and a phase-2 quorum. Only heartbeats sent after a slot became free for the change count.
- * Older replies do not prove that the members are still running, because the leader's process may have been paused
- * since. If too few members reply at all, the leader emits a `blocked` effect with the silent ones, and the client
+ * members to form a phase-1 and a phase-2 quorum.
+ *
+ * A reply counts only if its heartbeat was sent after a slot became free for the change. Older replies do not prove
+ * that the members are still running, because the leader's process may have been paused in the meantime. If too few
+ * members reply, the leader drops the change and lists the silent members in a `blocked` effect. The client then
  * resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../ballot.js';
@@ -102,8 +104,8 @@ const missedHeartbeats = (leader: Leader, member: Member): number =>
   leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
 
 /**
- * Returns the latest status of this member. Returns undefined if the member has not replied, or if its disk id is wrong
- * because a user mistyped it.
+ * Returns the latest status of this member, or undefined if no replica with this node and disk has replied. That also
+ * happens if a user mistyped the disk id.
  */
 function followerOf({ followers }: Leader, { node, disk }: Member) {
   const follower = followers.get(disk);

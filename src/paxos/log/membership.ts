@@ -12,9 +12,12 @@ export type Membership = {
   /** Quorum sizes of the first configuration. Null if this configuration is not known yet. */
   readonly initialQuorums: QuorumSizes | null;
   /**
-   * The known configurations, in ascending order of `from`. The first one is the oldest that is still needed, and the
-   * last one may not be active yet. The list is empty at a joining node that lacks configuration 0: it cannot replay
-   * the log from slot 0, and waits for a snapshot. The list is never changed in place, because messages contain it.
+   * The known configurations, in ascending order of `from`. The list begins with the oldest configuration that is still
+   * needed. Its last configuration may not be active yet. The list is never changed in place, because messages contain
+   * it.
+   *
+   * A joining node that lacks configuration 0 has an empty list. It cannot replay the log from slot 0, so it waits for
+   * a snapshot.
    */
   configurations: readonly MemberConfiguration[];
   /** Number of times that each node was added. Each addition gives the node a new member id. */
@@ -34,9 +37,9 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`, for a replica that has applied all slots below `applied`. Returns
- * null if the replica has dropped that configuration, or if `slot` is a whole window ahead: an unapplied slot might
- * still change its members.
+ * Returns the configuration that votes on `slot`. `applied` is the first slot that the replica has not applied. Returns
+ * null if the replica has dropped that configuration. Also returns null if `slot` is a whole window or more after
+ * `applied`, because an unapplied slot might still change the members for `slot`.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,

@@ -140,8 +140,8 @@ function step(node: LogNode, input: Input): Effect[] {
  */
 export function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
-  // A decision may have changed the members, and the new members may all have promised already. No further promise
-  // would arrive then, so the candidate checks for a quorum here.
+  // A candidate normally checks for a quorum when a promise arrives. But a decision may have changed the members, and
+  // the new members may all have promised already. So the candidate checks here, too.
   if (replica.leader === null && replica.scout !== null) tryBecomeLeader(replica, replica.scout, effects);
   proposeNext(replica, effects);
   serveReads(replica, effects);

@@ -77,8 +77,8 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 }
 
 /**
- * Returns the requested part. If that snapshot is no longer stored, returns the first part of the latest one. Returns
- * null if the latest one is not newer than the requested one either.
+ * Returns the requested part of a snapshot. If that snapshot is no longer stored, returns the first part of the latest
+ * snapshot instead, provided that it is newer. Otherwise returns null.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,

@@ -112,7 +112,7 @@ export function handleSnapshotRequest(
   if (answer !== null) effects.push(send([from], answer));
 }
 
-/** Sends the first part of the latest snapshot to a replica that needs slots that are already compacted here. */
+/** Sends the first part of the latest snapshot. The receiver needs slots that this replica has compacted. */
 export function sendSnapshotOffer(replica: Replica, to: NodeId, missing: Slot, effects: Effect[]): void {
   const message = firstSnapshotPart(replica.snapshots.storedSnapshots, missing);
   if (message !== null) effects.push(send([to], message));
@@ -212,9 +212,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 }
 
 /**
- * Whether this decision can be restored from the accepted value on disk. That requires a vote at the decision's ballot
- * or a higher one. A vote at a lower ballot is not enough, even for the same value: a late accept with a ballot between
- * the two could still overwrite it.
+ * Whether this decision can be restored from the vote (the accepted value) on disk. The vote's ballot must be at least
+ * the decision's ballot. A lower vote is not enough, even if it has the decided value. Example: the vote has ballot 1
+ * and the decision has ballot 3. A late accept with ballot 2 could still overwrite the vote.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);

@@ -166,8 +166,9 @@ export function resultOf(executor: Executor, session: number, sequence: number):
 }
 
 /**
- * Answers a resent `end-session`, whose first reply may have been lost. Returns null for any other operation, or if the
- * session has not ended. The result is always the same text, so it need not be stored.
+ * Returns the result for an `end-session` that the client has resent, for example because the first reply was lost. The
+ * result is always the same text, so it need not be stored. Returns null for any other operation, or if the session has
+ * not ended.
  */
 export function resultOfEndedSession(
   { endedSessions, bugs }: Executor,
@@ -345,7 +346,7 @@ const initialRingLength = 8;
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {
-  /** The ring: sequence number n is stored at index n modulo the length, which is a power of two. 0 means empty. */
+  /** The ring, whose length is a power of two. Sequence number n is at index n % length. 0 marks an empty entry. */
   #sequences: number[] = [];
   #results: string[] = [];
   #count = 0;

@@ -99,7 +99,7 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore these decisions from disk. */
   durableBelow: Slot;
-  /** Slots at or above `durableBelow` whose decision came from another replica and is already on disk. */
+  /** Slots whose decision came from another replica and is already on disk. Slots below `durableBelow` are left out. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
@@ -144,7 +144,7 @@ type Leadership = {
   hasHeardLeader: boolean;
   preVote: PreVote | null;
   /**
-   * The leader state that this replica kept when it failed check-quorum, so that it can resume (see
+   * The leader state that this replica saved when it failed check-quorum. With this state it can resume as leader (see
    * `suspendLeadership`). Null once a higher ballot is known.
    */
   suspendedLeader: SuspendedLeader | null;
@@ -189,14 +189,17 @@ function createLeadership(): Leadership {
 
 export type Scout = {
   readonly ballot: Ballot;
-  /** First slot that the prepare covers. It moves up when the prepare goes to the members of a later configuration. */
+  /**
+   * The prepare asks for promises from this slot on. After a membership change, the scout raises this slot to
+   * `appliedBelow` before it asks the new members.
+   */
   prepareFromSlot: Slot;
   /** For each member id, the first slot that the member's complete promise covers. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
-   * For each slot, the proposal with the highest ballot among the complete promises. An entry is removed once this
-   * replica has proposed that value itself.
+   * For each slot, the proposal with the highest ballot that any complete promise reported. The leader removes an entry
+   * when it proposes in that slot.
    */
   readonly highestAccepted: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
@@ -246,7 +249,8 @@ export type Leader = {
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
   /**
-   * The members that last lacked the log for a membership change, as a text. It prevents duplicate `blocked` effects.
+   * The content of the last `blocked` effect about members that lack the log. It is kept so that the same effect is not
+   * emitted twice.
    */
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
@@ -258,7 +262,8 @@ export type Leader = {
   /** The slot that was left empty on purpose, or null. */
   skippedSlot: Slot | null;
   /**
-   * Whether this is the log's first leader, as far as it can tell: nothing is applied, and no promise had a proposal.
+   * Whether this is the log's first leader, as far as it can tell. True if it was elected with no slot applied, and no
+   * promise reported a proposal.
    */
   readonly isFirstLeader: boolean;
   /** The gap that was seen at the last heartbeat; see `fillHole`. */
@@ -317,7 +322,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * The nonce of the first heartbeat whose replies count for this change. Null while no slot is free for the change.
+   * Replies count for this change only if their nonce is at least this number. Null while no slot is free for the
+   * change.
    */
   readonly heartbeatNonce: number | null;
 };
@@ -361,18 +367,18 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * For each disk id, whether that replica has the same log as this one. Null if a supervisor starts the nodes, because
-   * then there is only one log.
+   * Records which replicas have the same log as this replica. Null if a supervisor starts the nodes, because then there
+   * is only one log.
    */
   sameLogByDisk: SameLogByDisk | null;
   /** Configuration 0, whose disk ids identify the log. Null if it is unknown, as on a disk written by version 0.1.0. */
   initialConfiguration: MemberConfiguration | null;
 };
 
-/** The history hash that each node has computed at each slot. A hash covers all slots below its slot. */
+/** The history hashes that nodes have computed, by slot and node. The hash for slot s covers all slots below s. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
-/** For each disk id, whether that replica has the same log as this one. Null if that is unknown. */
+/** For each disk id, whether the replica with that disk has the same log as this replica. Null means unknown. */
 type SameLogByDisk = Map<string, boolean | null>;
 
 /** The latest snapshot that each node has stored. A new disk starts without any. */
@@ -390,9 +396,9 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members that it needs to apply slots. They are part of the replicated state, so
- * replaying the log from slot 0 requires the initial members. A joining node that has only received later
- * configurations must wait for a snapshot, or for a replica that still has configuration 0.
+ * Whether this replica knows the members, which it needs in order to apply slots. The members are part of the
+ * replicated state, so a replay from slot 0 starts with the initial members (configuration 0). A joining node may have
+ * received only later configurations. It must then wait for a snapshot, or for a reply with configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -477,8 +483,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // `from` is the first slot that the promises of a whole quorum cover. If no quorum has promised, `from` is higher
-    // than every slot.
+    // Each promise covers the slots from its start on. `from` is the lowest slot that a whole quorum of promises
+    // covers. If no quorum has promised, `from` is higher than every slot.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }
@@ -516,8 +522,8 @@ export function recordDecision(
 }
 
 /**
- * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. Any message that it sent from
- * now on could be wrong, so it only writes the reason to the trace.
+ * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. The replica writes the reason
+ * to the trace. It handles no further input, because its messages could be wrong.
  */
 export function stopReplica(replica: Replica, reason: string, effects: Effect[]): void {
   update(replica, { isStopped: true, leader: null, scout: null });

@@ -123,8 +123,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // A vote at a ballot other than the decided one means that this ballot's proposer does not know the decision yet.
-    // The learner sends it the decision, so that it need not finish its ballot.
+    // If this vote is not for the decided ballot, the proposer of its ballot may not know the decision yet. The learner
+    // sends the decision to that proposer, which can then stop.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];

@@ -133,7 +133,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over, but the candidate that sent this token does not know that. This node sends it START.
+      // The election is over, but the token's candidate does not know that. So this node sends START to the candidate.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];

@@ -128,7 +128,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node has sent no token in this election since it started. So this token is from before a restart.
+  // An idle node has not sent its token in this election. So the token must be from before the node's restart.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }

@@ -13,8 +13,8 @@ export const singleDecreeTimerWaits = {
   startQuery: { minMs: 300, maxMs: 500, growthPercent: 150, ceilingMs: 2000 },
   phaseResend: { minMs: 80, maxMs: 120, growthPercent: 200, ceilingMs: 1000 },
   /**
-   * A proposer's wait after a preemption. It starts below a round-trip time and doubles, so that one of two competing
-   * proposers soon has time to finish its ballot.
+   * How long a proposer waits after a preemption. The wait starts below a round-trip time and doubles with each
+   * preemption. So one of two competing proposers soon has time to finish its ballot.
    */
   backOff: { minMs: 10, maxMs: 60, growthPercent: 200, ceilingMs: 2000 },
   requestRetry: { minMs: 300, maxMs: 450, growthPercent: 130, ceilingMs: 2000 },
@@ -34,8 +34,8 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * Number of queries from one node after which an idle proposer starts a ballot to find the decision. The number doubles
- * with each such ballot, up to `queriesBeforeBallotMax`. This cap ensures that a value that is chosen later is still
+ * An idle proposer starts a ballot to find the decision once the same node has sent this many queries. The number
+ * doubles with each such ballot, up to `queriesBeforeBallotMax`. With this cap, a value that is chosen later is still
  * found within a minute.
  */
 export const queriesBeforeBallot = 4;
@@ -49,7 +49,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * Number of timers that a proposer handles after a node has asked about an inactive decree. This is enough to resend
- * some lost messages and to start one higher ballot.
+ * When a node asks about an inactive decree, the proposer works on that decree again until this many of its timers have
+ * fired. That is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

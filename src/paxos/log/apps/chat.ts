@@ -22,7 +22,7 @@ export const chat: App<Chat> = {
   execute(state, operation) {
     if (chat.isRead(operation)) return chat.read(state, operation);
     const said = operation.startsWith('say ') ? operation.slice(4) : operation;
-    // A message must stay on one line, so control characters become spaces.
+    // A message must stay on one line, so control characters other than tabs become spaces.
     const line = said.replace(/[^\P{Cc}\t]+/gu, ' ').trim();
     if (line === '' || line === 'say') return 'no: nothing was said';
     state.lines.push(detachedCopy(line));
