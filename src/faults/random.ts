@@ -28,8 +28,8 @@ export class Sfc32 implements Random {
   }
 
   reseed(seed: number): void {
-    // Each of the three state words is a hash of the seed and a number. The seed is mixed only once for all three,
-    // because this runs for every message.
+    // Each of the three state words is a hash of the seed and the word's number (1 to 3). This code runs for every
+    // message, so the three hashes share the step that mixes in the seed.
     const first = murmurMix(0, seed);
     this.#a = murmurFinalize(murmurMix(first, 1), 2) | 0;
     this.#b = murmurFinalize(murmurMix(first, 2), 2) | 0;

@@ -17,8 +17,8 @@ function parseBase36(text: string, from: number, to: number): number {
 }
 
 /**
- * The texts of all numbers below this limit (two digits) are precomputed. For a higher number, the digits before the
- * last two are cached from the previous call.
+ * Numbers below this limit have at most two digits, and their texts are precomputed. A higher number takes its last two
+ * digits from the same table. Its leading digits are reused from the previous call if they have not changed.
  */
 const cachedNumberCount = 36 ** 2;
 const paddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => number.toString(36).padStart(2, '0'));

@@ -129,7 +129,7 @@ export const bugsOf = (named: readonly BugName[] | undefined): Bugs =>
   named === undefined || named.length === 0 ? noBugs : new Set(named);
 
 /**
- * Returns a made-up voter id that is not in `counted`. Some bugs count messages instead of voters, and use this id to
- * count a duplicate as another voter.
+ * Returns a made-up voter id that is not in `counted`. Some bugs count messages instead of voters. With this id, they
+ * count a duplicated message as a vote from another voter.
  */
 export const fakeVoterId = (counted: ReadonlySet<NodeId>): NodeId => nodeId(-1 - counted.size);

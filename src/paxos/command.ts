@@ -32,7 +32,7 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Size limit for a message with several batch texts (accept, promise, decisions), as the sum of their
+ * Size limit for a message with several batch texts (accept, promise, decisions). Each text counts with its
  * `batchLengthOnWire`. Within this limit the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;

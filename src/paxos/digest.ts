@@ -126,8 +126,8 @@ function cacheIndexOf(text: string): number {
 }
 
 /**
- * Returns the cached string that equals `text`, or else `text`. So replicas in one process share one copy of a
- * snapshot.
+ * Returns the cached string that equals `text`. If there is none, returns `text`. This lets replicas in one process
+ * share one copy of a snapshot.
  */
 export const internText = (text: string): string => cachedTexts[cacheIndexOf(text)] ?? text;
 

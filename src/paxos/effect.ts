@@ -64,9 +64,10 @@ export type SingleDecreeRecord =
 
 export type Input =
   /**
-   * The first input after each start of a node. `canVote` is false if the node has lost the disk that the cluster knows
-   * it by: the disk was wiped, or the node kept its records in memory and restarted. Such a node neither votes nor
-   * proposes. `recovered` has the records on the disk, oldest first.
+   * The first input after each start of a node. `recovered` lists the records on the disk, oldest first.
+   *
+   * `canVote` is false if the node has lost its original disk. Either the disk was wiped, or the node kept its records
+   * only in memory and restarted. Such a node neither votes nor proposes.
    */
   | {
       readonly type: 'boot';
@@ -103,7 +104,7 @@ export type Input =
   | { readonly type: 'open-decree'; readonly decree: Decree }
   /** Replaces the workload of a log's client. Null stops it. */
   | { readonly type: 'load'; readonly workload: Workload | null }
-  /** A step of a hosted program, or of one of its clients, that no known message or timer caused. */
+  /** A hosted program or one of its clients does something without a known cause, such as a message or a timer. */
   | { readonly type: 'act' };
 
 export type Effect =
@@ -180,8 +181,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. Election timers are numbered
-   * (`heard`), and only the latest one counts.
+   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. `heard` is the number of this
+   * timer. Only the latest election timer counts.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -218,9 +219,11 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * In a replicated log: the initial members, or the configurations that a joining node received. In an atomic
-   * broadcast: the configuration that the acceptor persisted. If a broadcast's record has two configurations, the first
-   * is the active one. Version 0.1.0 never wrote two.
+   * Stores configurations. In a replicated log, these are the initial members, or the configurations that a joining
+   * node received.
+   *
+   * In an atomic broadcast, the last entry is the configuration that the acceptor persisted. If the list has two
+   * entries, the first is the active configuration. Version 0.1.0 never wrote two entries.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -355,7 +358,7 @@ export type DiskWrite = {
    * content or all of the new content.
    */
   readonly replacesAllRecords: boolean;
-  /** The records to write. A checkpoint is replaced by the records that it contains. */
+  /** The records to write. For a checkpoint, the list has the checkpoint's records instead of the checkpoint itself. */
   readonly records: readonly PersistRecord[];
 };
 

@@ -1,8 +1,9 @@
 /**
- * Joins (merges) the messages that one batch of steps sends. Several steps often send the same type of message to the
- * same nodes, and sending one datagram costs as much as executing many commands. A merged message means the same as its
- * parts, and the protocol itself could have sent it. The driver turns merging off where a trace or dashboard must show
- * what each single step sent.
+ * Joins (merges) messages, to send fewer datagrams. Sending one datagram costs as much as executing many commands. The
+ * steps of one batch often send the same type of message to the same nodes, and such messages can be merged.
+ *
+ * A merged message means the same as its parts, and the protocol itself could have sent it. The driver turns merging
+ * off if a trace or dashboard must show what each single step sent.
  */
 import { isSameBallot, maxSlot } from './ballot.js';
 import { batchLengthMax } from './command.js';

@@ -29,10 +29,12 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: the proposals accepted from slot `from` on, in several parts if necessary. A promise counts once all
-   * parts with the same `stateVersion` have arrived. It covers no slots below `compactedBelow`, because the acceptor
-   * has compacted them. In an atomic broadcast, all proposers receive the promise, and `to` is the disk id of the
-   * proposer that sent the prepare.
+   * Phase 1b: lists the proposals that the acceptor has accepted from slot `from` on. A long promise is split into
+   * parts. It counts once all parts have arrived with the same `stateVersion`. The promise does not cover slots below
+   * `compactedBelow`, because the acceptor has compacted them.
+   *
+   * In an atomic broadcast, all proposers receive the promise. `to` is the disk id of the proposer that sent the
+   * prepare.
    */
   | {
       readonly type: 'slot-promise';
@@ -198,9 +200,9 @@ export type BroadcastMessage =
       readonly isActive: boolean;
     }
   /**
-   * Phase 2b, to proposers and learners: accepted values in consecutive slots from `first` on. Each value is identified
-   * by its digest (see `digestOfText`). Another run (see broadcast/configurations.ts) may use the same ballot for
-   * another value, and the digest keeps a vote from counting for that value.
+   * Phase 2b, to proposers and learners: votes for the values in consecutive slots from `first` on. Each vote names its
+   * value by a digest (see `digestOfText`). The ballot alone would not identify the value, because another run may use
+   * the same ballot for another value. broadcast/configurations.ts explains runs.
    */
   | {
       readonly type: 'broadcast-accepted';

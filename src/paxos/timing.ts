@@ -1,7 +1,7 @@
 /**
- * Retry delays, in milliseconds at full pace (real time; see src/faults/pace.ts). A slower pace stretches timers and
- * message delays alike, so that a round trip always corresponds to about 45 ms of these delays. Nothing is resent
- * before a reply could have arrived.
+ * Retry delays, in milliseconds at full pace (real time; see src/faults/pace.ts). A slower pace stretches the timers
+ * and also delays messages. Scaled back to full pace, a round trip then takes about 45 ms. Nothing is resent before a
+ * reply could have arrived.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

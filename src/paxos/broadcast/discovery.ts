@@ -79,17 +79,19 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // The acceptor does not know that its configuration is active, so it must have missed the probe that said so. The
-  // leader sends another probe.
+  // This acceptor does not know that its configuration is active. It must have missed the probe that announced this, so
+  // the leader sends another probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Counts an acceptor for check-quorum if its status says that it hears this leader. Votes alone would not do, because
- * an idle leader receives none. An acceptor that started late has not promised this ballot and cannot vote yet. The
- * leader sends it a prepare for the slots from `nextSlot` on.
+ * Counts an acceptor for check-quorum if its status says that it hears this leader. Counting votes would not be enough,
+ * because an idle leader receives no votes.
+ *
+ * An acceptor that started late has not promised this ballot, so it cannot vote yet. The leader sends it a prepare for
+ * the slots from `nextSlot` on.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -255,16 +257,16 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // `base` can stay only if no acceptor has persisted a higher number (`last`). An acceptor that has done so refuses
-  // lower numbers, even if that configuration never became active. Then the next configuration gets `last + 1`.
+  // An acceptor refuses a configuration if it has persisted a higher number, even if that number never became active.
+  // So `base` can stay only if its number is the highest (`last`). Otherwise the next configuration gets `last + 1`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // If acceptors have begun to persist a configuration that includes all of `members`, the proposer continues with that
-  // one. It does so even if that configuration also lists an acceptor that did not answer.
+  // Acceptors may have begun to persist a configuration that includes all of `members`. The proposer then continues
+  // with that configuration, even if it also lists an acceptor that did not answer.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>

@@ -58,11 +58,12 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips the slots whose decisions are
- * known to at least one acceptor of every quorum.
+ * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips a slot if so many acceptors
+ * know its decision that every quorum contains one of them.
  *
- * If one of the answering acceptors is far behind, few slots can be skipped: the promises would contain many slots, and
- * this proposer would propose them all again. So the campaign is postponed once, to let that acceptor catch up.
+ * If an answering acceptor is far behind, phase 1 can skip only a few slots. The promises would then contain many
+ * slots, and this proposer would have to propose them all again. So the campaign is postponed once, to let that
+ * acceptor catch up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;

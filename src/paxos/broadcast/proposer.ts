@@ -58,7 +58,7 @@ export type Proposer = {
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` has reached this number. */
   backOffUntilProbe: number;
-  /** The slot at which the last postponed campaign would have begun phase 1; see `startCampaign`. */
+  /** The `firstSlot` of the last campaign that was postponed; see `startCampaign`. */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
@@ -224,8 +224,8 @@ type ForwardedClient = {
   /** Sequence number of the first value that the client keeps resending. */
   firstSequence: number;
   /**
-   * Number of times that the client has resent this value. Resends between two probes count as one: `lastProbe` is the
-   * value of `probeCount` at the last resend that counted.
+   * Number of times that the client has resent this value. All resends between two probes count as one resend. For that
+   * purpose, `lastProbe` holds the `probeCount` of the last counted resend.
    */
   resendCount: number;
   lastProbe: number;

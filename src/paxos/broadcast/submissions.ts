@@ -64,7 +64,10 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
   return fresh;
 }
 
-/** Marks adopted values (those of an earlier leader) as received, so that a client's resend is not queued again. */
+/**
+ * Marks values as received after this leader has adopted them from an earlier leader. If a client resends these values,
+ * they are not queued again.
+ */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
   forEachRange(ranges, (session, first, last) =>
     addRange(getOrAddSubmissions(leader, session).receivedRanges, first, last),
@@ -169,8 +172,8 @@ export function forwardSubmitAck(
     effects.push(sendToGroup(groupMembers, 'clients', message));
 }
 
-// The queue of values that wait for a slot. It stores the batch texts of the clients' messages as they arrived. The
-// batch of a slot joins whole texts and never splits one.
+// The queue of values that wait for a slot. Each entry is the batch text of a client's message, as it arrived. The
+// leader joins whole entries into the batch of a slot, and never splits an entry.
 
 export type ValueBatch = { readonly text: string; readonly valueRanges: ValueRanges };
 

@@ -22,7 +22,7 @@ export function probeWait(self: NodeId): TimerWait {
   return { minMs, maxMs: minMs + 40, growthPercent: 100, ceilingMs: minMs + 40 };
 }
 
-/** An acceptor gives up on a silent leader after this number of its regular status messages. */
+/** An acceptor gives up on its leader after it has sent this many regular statuses without hearing the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
  * How long a proposer waits for missing acceptors, counted in probes. After that, it forms a configuration without
@@ -59,7 +59,10 @@ export const ticksPerProbe = 8;
  */
 export const silentTicksMax = 20;
 
-/** Maximum number of undelivered slots that a learner keeps. It ignores later slots, and requests them afterwards. */
+/**
+ * Maximum number of undelivered slots that a learner keeps. It ignores slots beyond this limit, and requests their
+ * decisions later.
+ */
 export const pendingSlotsMax = 1_024;
 /** Maximum number of proposed values that a learner keeps for one slot, until it knows which one is chosen. */
 export const candidatesPerSlotMax = 4;

@@ -245,8 +245,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect with the nodes that this one waits for. The seed waits for the initial members that have
- * not answered. A joining node lists only the seed, although any member may answer.
+ * Returns a `blocked` effect with the nodes that this node waits for. The seed waits for the initial members that have
+ * not answered. A joining node accepts an answer from any member, but the effect names only the seed.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -261,8 +261,9 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 // that joined the old log may still be running, know its decisions, and even lead it.
 //
 // A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
-// it in reply to `join`. Until that reply arrives, the other replica's ballots, promises, votes and decisions are
-// ignored. Checking membership would not be enough, because a client may have added that replica's disk to this log.
+// it in reply to `join`. A replica ignores another replica's ballots, promises, votes and decisions until it has that
+// reply. It would not be enough to check that the sender is a member: a client may have added a replica of the old log
+// to the new log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -341,10 +342,11 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether both replicas have the same log, or null if this is unknown. In the same log, configurations with the same
- * number have the same members. The two lists may share no number, since disks written by version 0.1.0 may lack the
- * earliest configurations. In that case the other replica is trusted if all its configurations are later than this
- * replica's.
+ * Whether both replicas have the same log, or null if this is unknown. The test compares configurations with the same
+ * number: in the same log, they have the same members.
+ *
+ * The two lists may have no number in common, because a disk written by version 0.1.0 may lack the earliest
+ * configurations. In that case the other replica is trusted if all its configurations are later than this replica's.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -384,10 +386,11 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether a replica that does not know the members may adopt them from this reply. If the nodes are started by hand, an
- * initial member trusts only a sender that is, or was, a member itself. The reason: after all initial members have lost
- * their disks, a non-voting replica of the old log may still be running. The initial members must then bootstrap a new
- * log instead of joining the old one.
+ * Whether this replica, which does not know the members yet, may adopt them from this reply.
+ *
+ * If the nodes are started by hand, an initial member trusts only a sender that is or was a member. Suppose that all
+ * initial members have lost their disks, while a non-voting replica of the old log is still running. The initial
+ * members must then bootstrap a new log instead of joining the old log.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

@@ -239,7 +239,7 @@ export type Operation = {
 };
 
 export type OutstandingOperations = {
-  /** The ring: sequence number n is stored at index n modulo the length, which is a power of two. */
+  /** The ring, whose length is a power of two. The operation with sequence number n is at index n % length. */
   operationRing: (Operation | null)[];
   /** All sequence numbers up to this one are answered. */
   answeredUpTo: number;
@@ -250,8 +250,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * Maximum distance between the oldest unanswered sequence number and the next one to be used. Replicas keep the results
- * of all commands in between, so without a limit, one late result would let their memory grow forever.
+ * Maximum distance from the oldest unanswered sequence number to the next new sequence number. Replicas keep the
+ * results of all commands in this range. Without a limit, one late result would let their memory grow forever.
  */
 const sequenceWindowMax = 16_384;
 

@@ -156,7 +156,7 @@ export function handlePreVoteReply(
   const member = configuration === null ? null : memberOf(configuration, from, disk);
   const { preVote, suspendedLeader } = leadership;
   if (preVote === null || member === null) return;
-  // This reply belongs to an earlier pre-vote, so replies are slow. A longer election timeout gives them more time.
+  // A reply to an earlier pre-vote shows that replies are slow. A longer election timeout gives them more time.
   if ((preVote.nonce - nonce) >>> 0 < preVoteReplyAgeMax && preVote.nonce !== nonce)
     leadership.electionBackoff = preVote.electionBackoff + 1;
   if (preVote.nonce !== nonce) return;
@@ -168,7 +168,7 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A reply to an earlier pre-vote extends the election timeout, unless this many pre-votes have started since. */
+/** A late pre-vote reply extends the election timeout, but only if it is fewer than this many pre-votes old. */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -317,9 +317,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, for any slot at all. Every promise covers the highest possible slot, so the
- * function tests that one. It is `Number.MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` uses `MAX_SAFE_INTEGER` for
- * "no quorum".
+ * Whether a phase-1 quorum has promised, no matter from which slot on. The function asks about the highest possible
+ * slot, because every promise covers that slot. It subtracts 1 from `MAX_SAFE_INTEGER`, because `hasPromisesFor` uses
+ * that number to mean "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -366,9 +366,9 @@ export function recordHeartbeatReply(
  * Check-quorum: the leader steps down when no phase-2 quorum has replied since the last check. Its heartbeats stop, so
  * that replicas which do reach a quorum can elect another leader.
  *
- * The leader also steps down in two cases in which it cannot propose anything. First: after a membership change, no
- * phase-1 quorum of the new members has promised, at two checks in a row. Second: the leader lacks slots that other
- * replicas have compacted, and no replica sends it a snapshot.
+ * The leader also steps down if it cannot propose anything. That happens in two cases. After a membership change, the
+ * leader may still lack promises from a phase-1 quorum of the new members at two checks in a row. Or the leader may
+ * lack slots that other replicas have compacted, while no replica sends it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
@@ -398,9 +398,11 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 }
 
 /**
- * Whether this leader is stuck: it lacks compacted slots, is fetching no snapshot, and has applied nothing since the
- * last check. The replicas whose promises reported the compaction may be down. A new election helps, because its
- * promises come from running replicas, which can send a snapshot of the slots that they compacted.
+ * Whether this leader is stuck. That is the case if it lacks slots that other replicas have compacted, is not fetching
+ * a snapshot, and has applied nothing since the last check. The replicas that compacted these slots may be down.
+ *
+ * A new election helps, because its promises come from running replicas. If such a replica has compacted slots, it can
+ * also send a snapshot of them.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -525,8 +527,8 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // The heartbeat replies that a pending membership change has collected are stale now. The change is dropped, and the
-  // client resends it.
+  // A pending membership change is dropped, because the heartbeat replies for it are stale now. The client resends the
+  // change.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

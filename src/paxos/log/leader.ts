@@ -52,8 +52,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     holeAtLastHeartbeat: null,
   };
   replica.leader = leader;
-  // `promises` includes a quorum of the current members. The members of later slots may still be unknown, so it need
-  // not include a quorum of those.
+  // `promises` includes a quorum of the current members. It may lack a quorum for later slots, whose members may still
+  // be unknown.
   effects.push({
     type: 'adopted',
     ballot: scout.ballot,

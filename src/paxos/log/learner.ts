@@ -54,8 +54,8 @@ export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: S
 }
 
 /**
- * Handles a late accept: the leader has already said that its slots are decided, so the values just accepted are
- * decisions.
+ * Handles an accept that arrives after the leader has announced its slots as decided. The values that this replica has
+ * just accepted in those slots are the decisions.
  */
 export function decideLateAcceptedSlots(
   replica: Replica,
@@ -84,9 +84,10 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Persists that all applied slots are decided, so that they survive a crash of this replica. Users must not switch off
- * removed members before enough replicas have done this. To add no latency for clients, call it only in steps that
- * write to disk or reply anyway.
+ * Persists the fact that all applied slots are decided, so that this replica still knows the decisions after a crash.
+ * Users must not switch off removed members before enough replicas have done this.
+ *
+ * A disk write adds latency for clients. So call this only if the step writes to disk or replies anyway.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -196,8 +197,10 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
 
 /**
  * Asks for missing slots if nothing was applied since the last tick. Requests alternate between the leader and the
- * other replicas, in case messages from this replica do not reach the leader. Without a leader, the replica asks even
- * if it knows of no missing slot: the latest decisions may have been lost, and no heartbeat would reveal that.
+ * other replicas, in case messages from this replica do not reach the leader.
+ *
+ * A replica that has no leader asks even if it seems to be up to date. It may have missed the latest decisions, and no
+ * heartbeat would reveal that.
  */
 export function handleCatchUpTimer(replica: Replica, attempt: number, effects: Effect[]): void {
   const { learner, snapshots, replicas, self } = replica;

@@ -37,8 +37,8 @@ const missedHeartbeatsMax = 4;
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. A
- * change that still needs heartbeat replies stays pending. In all other cases `pendingChange` is cleared.
+ * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. Clears
+ * `pendingChange`, unless the change is still waiting for heartbeat replies.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -68,8 +68,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Keeps the pending change waiting while no slot is free for it. The heartbeat replies so far no longer count, because
- * their senders may be down by the time a slot is free.
+ * Postpones the pending change, because no slot is free for it. Heartbeat replies that have already arrived no longer
+ * count: their senders may be down by the time a slot is free.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -77,8 +77,8 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether too few of the new members are active to form both quorums, so that waiting for their replies is pointless. A
- * member is active if it has missed at most `missedMax` heartbeats, since replies from far away arrive late.
+ * Whether too few of the new members are active to form both quorums. Waiting for their replies is then pointless. An
+ * active member may have missed up to `missedMax` heartbeats, because replies from distant members arrive late.
  */
 function lacksActiveMembers(
   leader: Leader,
@@ -130,8 +130,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Returns the members that fail the test `holds`. Returns an empty list if the members that pass are enough for both
- * quorums.
+ * Checks whether the members that pass the test `holds` are enough for both quorums. If so, returns an empty list.
+ * Otherwise returns the members that fail the test.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -206,8 +206,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the members of the newest configuration that have not applied all slots below `below`. Returns an empty list
- * if the remaining members are enough for both quorums.
+ * Checks whether enough members of the newest configuration have applied all slots below `below` to form both quorums.
+ * If so, returns an empty list. Otherwise returns the members that are behind.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -56,7 +56,7 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
 export type StoredSnapshots = {
   latestSnapshot: Snapshot | null;
   previousSnapshot: Snapshot | null;
-  /** Whether any part of `previousSnapshot` was requested since `latestSnapshot` was taken. */
+  /** Whether a replica has requested a part of `previousSnapshot` since `latestSnapshot` was taken. */
   isPreviousSnapshotInUse: boolean;
 };
 

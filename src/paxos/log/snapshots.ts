@@ -178,9 +178,10 @@ function startFromSnapshot(replica: Replica, { slot, historyHash, executor, memb
 const slotsPerRangeMax = 1000;
 
 /**
- * Returns everything that this replica must not forget: the snapshot, the round, the promise, the accepted values that
- * are not compacted, and the decisions that cannot be restored from accepted values. If the nodes are started by hand,
- * the result also contains the initial members, because they identify the log.
+ * Returns a checkpoint with everything that this replica must not forget. It contains the snapshot, the round, the
+ * promise, and the accepted values that are not compacted. It contains a decision if that decision cannot be restored
+ * from an accepted value. If the nodes are started by hand, it also contains the initial members, because they identify
+ * the log.
  */
 export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Replica, snapshot: Snapshot): LogRecord {
   const { slot, digest, text } = snapshot;
@@ -199,8 +200,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // If the snapshot interval changed at a restart, decisions after the snapshot may already be durable. The checkpoint
-  // must keep them.
+  // After a restart with another snapshot interval, the replica may take a snapshot while it replays its log. Decisions
+  // after that snapshot may already be durable, and the checkpoint must keep them.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -270,9 +271,11 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // Log compaction: which slots an acceptor may drop.
 //
 // Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. But if
-// all members dropped a decision, no replica could learn it any more. So a slot is dropped only once every phase-1
-// quorum contains a member whose snapshot on disk includes the slot. With n members, that takes n - phase1 + 1
-// snapshots, such as 3 of 5 with majorities. This is never more than a phase-2 quorum, so a cluster that can decide can
+// all members dropped a decision, no replica could learn it any more. So an acceptor drops a slot only once enough
+// members have that slot in a snapshot on disk.
+//
+// Enough means that every phase-1 quorum contains such a member. With n members, that takes n - phase1 + 1 members,
+// such as 3 of 5 with majorities. This number is never larger than a phase-2 quorum, so a cluster that can decide can
 // also compact.
 
 /**
@@ -326,8 +329,8 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 }
 
 /**
- * Returns the slot below which the log may be compacted: in the current configuration and in each later one, enough
- * members have these slots in a snapshot on disk.
+ * Returns the slot below which the log may be compacted. Enough members must have the lower slots in a snapshot on
+ * disk. This must hold for the current configuration and for each later configuration.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>

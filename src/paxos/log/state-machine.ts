@@ -324,8 +324,8 @@ export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): E
   };
 }
 
-// Results of one session by sequence number. Consecutive numbers go into a growing ring buffer, which is faster than a
-// Map. The few numbers that do not fit go into a Map.
+// Results of one session by sequence number. Results with consecutive numbers are stored in a growing ring buffer,
+// which is faster than a Map. The few results that do not fit in the ring are stored in a Map.
 
 /** The part of a Map's interface that results need. */
 type ResultsBySequence = {
@@ -340,8 +340,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * The ring grows only while its length is at most this many times the number of its results. Otherwise two sequence
- * numbers that are far apart could make it huge.
+ * The ring grows only if at least one in this many entries is in use. Otherwise two sequence numbers that are far apart
+ * could make the ring huge.
  */
 const ringLengthPerResult = 4;
 

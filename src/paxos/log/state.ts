@@ -59,7 +59,7 @@ export function createReplica(self: NodeId, logSettings: LogSettings, bugs: Bugs
   };
 }
 
-// The state of each role. Its functions are in the file named after the role, such as acceptor.ts.
+// The state of each role. A role's functions are in the file with its name, such as acceptor.ts.
 
 export type Acceptor = {
   /** The highest promised ballot. It never decreases. */
@@ -243,7 +243,10 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /** The silent members that last blocked a membership change, as a text. It prevents duplicate `blocked` effects. */
+  /**
+   * The content of the last `blocked` effect about silent members. It is kept so that the same effect is not emitted
+   * twice.
+   */
   lastInactiveMembersReport: string;
   /** Number of heartbeats that the timer has sent. Extra rounds, such as those for reads, do not count. */
   heartbeatsSent: number;
@@ -458,9 +461,11 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
 
 /**
  * Whether the sender (node and disk) owns the member id in this ballot. A node with a new disk is a different member,
- * so it does not own its old id. An unknown member id is accepted: that member may have been removed before this
- * replica's snapshot, or added in slots that this replica lacks. This is safe, because each id belongs to one member
- * only, and a replica uses only its own id.
+ * so it does not own its old id.
+ *
+ * If this replica does not know the member id, it trusts the sender. The member may have been removed before this
+ * replica's snapshot, or added in slots that this replica lacks. Trusting is safe, because each id belongs to one
+ * member only, and a replica uses only its own id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -514,8 +519,8 @@ export function recordDecision(
   }
   if (known !== undefined || slot < learner.appliedBelow) return false;
   learner.decided.set(slot, proposal);
-  // Ends the slot's commander. Members that have compacted the slot never vote on it, so the commander could otherwise
-  // resend forever.
+  // Removes the slot's commander, which could otherwise resend forever: members that have compacted the slot never vote
+  // on it.
   replica.leader?.commanders.delete(slot);
   effects.push({ type: 'decide', decree: slot, proposal, counted });
   return true;

@@ -95,9 +95,9 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asks proposers and other learners as well as acceptors: if an acceptor has lost its disk and its vote, they might
-    // be the only nodes that know the decision. The query also goes to this node, whose own acceptor may hold the
-    // missing vote.
+    // Asks proposers and other learners, not only acceptors. If an acceptor has lost its disk with its vote, only
+    // proposers and learners might still know the decision. The query also goes to this node, because its own acceptor
+    // may hold the missing vote.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -143,8 +143,9 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. If the sender is a proposer, the learner passes the decision on to all other
- * nodes, because proposers send it only to learners. If the sender is a learner, it has already informed them.
+ * Learns a decision from another node. Proposers announce decisions only to learners, so a learner passes a proposer's
+ * decision on to all other nodes. A decision from a learner is not passed on, because that learner has already sent it
+ * to them.
  */
 function handleDecision(
   learner: Learner,

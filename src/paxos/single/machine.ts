@@ -167,8 +167,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * Ignores messages and timers of the other protocols. The parameter types admit no single-decree message or timer, so a
- * new one that has no case in the caller's switch does not compile.
+ * Ignores messages and timers of the other protocols. The parameter types exclude single-decree messages and timers. So
+ * if a new single-decree type has no case in the caller's switch, the code does not compile.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -244,8 +244,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // A winner that is still announcing the roles may receive no election messages for a while, but the election has
-      // not stalled. Another timer resends the announcement.
+      // A winner ignores this timer while it announces the roles. It may receive no election messages during that time,
+      // but the election has not stalled: another timer resends the announcement.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':

@@ -29,7 +29,7 @@ type ProposerState = {
   ownValue: string | null;
   /** Number of ballots that this proposer started only to answer queries for the decision. */
   queryBallotCount: number;
-  /** Number of queries from each node since the proposer last started a ballot to answer queries. */
+  /** Number of queries from each node. The counts are reset when the proposer starts a ballot to answer queries. */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -43,7 +43,10 @@ type ProposerState = {
   preemptionCount: number;
   /** Timers that fired while this decree was inactive. They are handled when a node asks for the decision. */
   postponedTimers: readonly ProposerTimer[];
-  /** Number of timers that the proposer will still handle for this inactive decree; see `reactivateDecree`. */
+  /**
+   * While this decree is inactive, the proposer handles this many more timers before it postpones the rest; see
+   * `reactivateDecree`.
+   */
   timersBeforePostponing: number;
   decided: Proposal | null;
   /** Learners that know the decision. */
@@ -165,7 +168,7 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 }
 
 /**
- * Handles the postponed timers, so that the current ballot continues where it stopped and replies to it still count.
+ * Handles the postponed timers. The current ballot continues where it stopped, so replies to that ballot still count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;
@@ -256,7 +259,7 @@ function handlePromise(
     : (highestAccepted?.value ?? ownValue);
   if (value === null) {
     // The proposer has no value of its own: it ran this ballot only to find out whether a value was chosen. No promise
-    // of the quorum contains a proposal, so none was.
+    // of the quorum contains a proposal, so no value was chosen.
     proposing.phase = 'idle';
     return [];
   }

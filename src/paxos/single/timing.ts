@@ -44,8 +44,8 @@ export const queriesBeforeBallotMax = 16;
 export const requestSendsMax = 2;
 
 /**
- * Number of most recent decrees that are active. Older decrees are inactive: if one is undecided, nodes stop resending
- * its messages until some node asks for the decision. Otherwise each of them would cause traffic forever.
+ * Only this many of the latest decrees are active. If an older, inactive decree is undecided, nodes stop resending its
+ * messages until some node asks for the decision. Otherwise each undecided decree would cause traffic forever.
  */
 export const activeDecreesMax = 8;
 /**

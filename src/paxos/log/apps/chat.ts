@@ -50,7 +50,8 @@ export const chat: App<Chat> = {
 };
 
 /**
- * Returns the messages after message `number`, oldest first: as many as fit in a result, but at least one if any exist.
+ * Returns the messages after message `number`, oldest first. The first of them is always included. The others are
+ * included as long as they fit in a result.
  */
 function messagesAfter(lines: readonly string[], number: number): string {
   let row = '';

@@ -1,7 +1,9 @@
 /**
- * Runs a user's state machine in place of the built-in apps. Only the command line and the library API can register
- * one, because presets, recordings and scenarios cannot refer to code. A process that has not loaded the code, such as
- * a client or the checker of a recording, uses a placeholder that returns empty results.
+ * Runs a user's state machine in place of the built-in apps. Only the command line and the library API can register a
+ * state machine, because presets, recordings and scenarios cannot refer to code.
+ *
+ * Some processes do not load the user's code, such as a client or the checker of a recording. They use a placeholder
+ * that returns empty results.
  */
 import type { App } from '../../app.js';
 import { operationLengthMax } from '../../command.js';
