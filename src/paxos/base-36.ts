@@ -33,7 +33,10 @@ export function formatBase36(number: number): string {
   return cachedLeadingDigits.text + (paddedTexts[number - before * cachedNumberCount] ?? '');
 }
 
-/** A second result of `parseBase36Until`: `end` is the index of the character after the number that it parsed last. */
+/**
+ * `parseBase36Until` stores a second result in this object: `end` is the index of the character after the parsed
+ * number.
+ */
 export const lastParsedNumber = { end: 0 };
 
 /**

@@ -240,9 +240,7 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/**
- * The last result and its formatted tail, `:length:result`. It is cached because most results equal the previous one.
- */
+/** Caches the last result and its text `:length:result`, because most results equal the previous result. */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {

@@ -134,8 +134,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
 /**
- * False only for a single-decree cluster without acceptors. In the other protocols the layout need not list the voters,
- * so the result is true.
+ * Whether the cluster has nodes that vote. False only for a single-decree cluster without acceptors. The other
+ * protocols always give true, because their layout need not list the voters.
  */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;

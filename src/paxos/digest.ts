@@ -42,8 +42,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * Bitwise AND of `code | (code << 1)` over all characters, a fast test for control characters: in ASCII text, bit 6
-   * is 0 exactly if some code is below 32.
+   * A fast test for control characters: the bitwise AND of `code | (code << 1)` over all characters. In ASCII text, bit
+   * 6 of the result is 0 if and only if some character code is below 32.
    */
   readonly andedCharacterBits: number;
 };

@@ -16,11 +16,11 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part,
- * because the checker must see every step that contributed to a message before it sees the message.
+ * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part. That
+ * way the checker sees all contributing steps before it sees the message, as it requires.
  *
- * `wholeBytesMax` is the largest datagram that fits in one IP fragment. Messages are not merged beyond this length:
- * that would save no fragment, and one lost fragment loses the whole datagram.
+ * `wholeBytesMax` is the size of the largest datagram that fits in one IP fragment. Messages are not merged beyond this
+ * size. A larger datagram would be split into fragments again, and one lost fragment would lose the whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];

@@ -193,8 +193,9 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * The latest configuration that the acceptor persisted. Unless the status answers a probe that contained a
-       * configuration, the acceptor sends the active one instead, if it knows one.
+       * If this status answers a probe that contained a configuration, this is the latest configuration that the
+       * acceptor persisted. Otherwise it is the active configuration, or the persisted one if the acceptor knows no
+       * active one.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -360,7 +361,8 @@ const broadcastMessages: { readonly [type in BroadcastMessage['type']]: MessageR
 };
 
 /**
- * Messages of the replicated log that the atomic broadcast also uses, with the roles that send and receive them there.
+ * The atomic broadcast reuses these messages of the replicated log. This table lists the roles that send and receive
+ * them in a broadcast.
  */
 const logMessagesOfBroadcast: { readonly [type in LogMessage['type']]?: MessageRoles } = {
   'slot-prepare': proposerToAcceptor,

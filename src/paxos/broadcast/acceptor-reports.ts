@@ -30,8 +30,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // A probe with a configuration asks whether the acceptor has persisted it, so the reply names the persisted one. A
-  // probe without a configuration asks for the active one.
+  // A probe with a configuration asks "have you persisted this?", so the reply contains the persisted configuration. A
+  // probe without a configuration asks for the active configuration.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -48,8 +48,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status, and first persists the decisions that it reports. They must survive a crash, because a new leader
- * skips phase 1 for slots that enough acceptors report as decided.
+ * Creates a status. The decisions that the status reports are persisted first. They must survive a crash, because a new
+ * leader skips phase 1 for slots that enough acceptors report as decided.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,

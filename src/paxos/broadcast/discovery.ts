@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // A status that answers none of this proposer's probes may be old. So it counts only if the proposer already has a
-  // status from this disk.
+  // If a status does not answer a probe of this proposer, it may be old. Such a status counts only if the proposer
+  // already has a status from the same disk.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -328,8 +328,9 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
 const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised === null && status.endSlot === 0;
 
 /**
- * Returns the members of the next configuration: all members of active configurations, plus each answering acceptor
- * that is new or belongs to the same run. If a node id appears with two disks, the one that was listed first stays.
+ * Returns the members of the next configuration. All members of active configurations stay. An acceptor that has
+ * answered is added if it is new or belongs to the same run. If a node id appears with two disks, the disk that was
+ * listed first is kept.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

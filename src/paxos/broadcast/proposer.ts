@@ -40,8 +40,9 @@ export type Proposer = {
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
-   * The configuration that this proposer asks the acceptors to persist, since probe number `proposedAtProbe`. Once a
-   * quorum has persisted it, `isActive` becomes true, and the proposer asks the acceptors to persist that it is active.
+   * The configuration that this proposer asks the acceptors to persist. `proposedAtProbe` is the `probeCount` at which
+   * it began to ask. Once a quorum has persisted the configuration, `isActive` becomes true. The proposer then asks the
+   * acceptors to persist that fact, too.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -137,9 +138,7 @@ export type Campaign = {
   endSlot: Slot;
   /** Ticks since the last answer. */
   ticksWithoutAnswer: number;
-  /**
-   * Ticks that are added to the campaign's timeout on a slow network: the time that a probe's answer takes to arrive.
-   */
+  /** Extra ticks for the campaign's timeout on a slow network. They equal the time that a probe's answer takes. */
   readonly extraWaitTicks: number;
 };
 
@@ -328,7 +327,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce of a probe. If it happens to be 0, its answers look like unrequested statuses and are not matched.
+ * Returns the nonce of a probe. The nonce may happen to be 0, which also marks an unrequested status. The answers to
+ * that probe are then treated as unrequested.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

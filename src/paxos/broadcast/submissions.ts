@@ -36,7 +36,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // A batch text that is too long for one slot is ignored. It might fit in an accept, but not in a later promise.
+  // A batch text that is too long for one slot is ignored. It might fit in an accept, but a later promise would have to
+  // report it and could be too large for a datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -120,8 +121,8 @@ const silentClientProbes = 10;
 /** Forwarding ends after this number of probes, because the client may be able to reach the leader again. */
 const forwardingProbesMax = 100;
 /**
- * Number of resends of the same values after which the proposer campaigns against the leader. The number doubles with
- * each such campaign, because the client might be sending values that no leader would accept.
+ * A proposer campaigns against the leader once a client has resent the same values this many times. The number doubles
+ * with each such campaign, because the client might be sending values that no leader would accept.
  */
 const resendsBeforeCampaign = 30;
 /** `resendsBeforeCampaign` doubles at most this number of times. */

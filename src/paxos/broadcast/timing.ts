@@ -32,15 +32,14 @@ export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * Maximum amount by which one late answer raises `probesOutstanding`. The limit keeps a single very late answer from
- * making stale answers look recent. On a slow network all answers are late, so the increases add up to the real delay.
+ * One late answer raises `probesOutstanding` by at most this amount. Without the limit, a single very late answer would
+ * make the network seem slow, and stale answers would then count as recent. On a network that really is slow, all
+ * answers are late, so the increases add up to the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
-/**
- * A campaign is postponed if the promises would contain more slots than this, so that lagging acceptors can catch up.
- */
+/** If the promises would contain more slots than this, a campaign is postponed. Lagging acceptors can then catch up. */
 export const reportedSlotsMax = 256;
 /**
  * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
@@ -54,8 +53,9 @@ export const ticksForProbes = (self: NodeId, lag: number): number =>
 /** A leader probes the acceptors once in this number of ticks. */
 export const ticksPerProbe = 8;
 /**
- * Timeout of a learner, in ticks. After this long without a proposal or vote, it drops its undecided slots. After this
- * long without a message from an acceptor, it forgets its configuration, unless it has learned a decision.
+ * A learner uses this number of ticks for two timeouts. If no proposal or vote arrives in that time, the learner drops
+ * its undecided slots. If no acceptor is heard in that time, the learner forgets its configuration, unless it has
+ * already learned a decision.
  */
 export const silentTicksMax = 20;
 
@@ -76,7 +76,8 @@ export const decisionsPerMessageMax = 500;
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /**
- * Lower bound for a leader's `inFlightMax`, the adaptive limit on its slots in flight. A smaller window overrides it.
+ * Lower bound for a leader's `inFlightMax`, the adaptive limit on its slots in flight. If the `window` setting is
+ * smaller, the window is the limit.
  */
 export const inFlightSlotsMin = 8;
 /** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */

@@ -66,9 +66,11 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called at each start of the replica, before anything else. `canVote` is false for a seed that created a cluster and
- * then lost its disk. Such a seed must not create another one, so it only sends `join`, like any joining node. A seed
- * that may bootstrap sends `join` as well, in case a cluster exists.
+ * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`.
+ * Even the seed does, in case a cluster exists already.
+ *
+ * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
+ * cluster, so it behaves like any joining node.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,

@@ -49,8 +49,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // The election backoff gives pre-vote replies more time on a slow network. A follower does not need it: even on a
-  // slow network, heartbeats arrive at regular intervals.
+  // The election backoff gives pre-vote replies more time on a slow network. A follower needs no backoff, because
+  // heartbeats arrive at regular intervals even if each of them is delayed.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -220,7 +220,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
   return scout;
 }
 
-/** Sends a prepare to each member whose promise has not fully arrived. Returns false if there is no such member. */
+/** Sends a prepare to each member whose promise is missing or incomplete. Returns false if no prepare was sent. */
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
@@ -242,8 +242,9 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records a part of a promise. Returns true if the promise is now complete, otherwise false. If the promise contains a
- * proposal with a ballot above the scout's, this replica is preempted, and the function returns that ballot instead.
+ * Records a part of a promise. Returns true if the promise is now complete, otherwise false. A complete promise may
+ * report a proposal whose ballot is higher than the scout's. This replica is then preempted, and the function returns
+ * the higher ballot instead.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -449,8 +450,11 @@ export function stepDownIfDecisionsPreempt(
 
 /**
  * Steps down if this leader has a proposal in flight below `slot`. Called before a snapshot of these slots is
- * installed. Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its own value
- * was chosen, yet its next heartbeat would tell followers to apply that value.
+ * installed.
+ *
+ * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its own value was chosen.
+ * If the leader went on, its next heartbeat would announce the slot as decided, and followers would apply this leader's
+ * value.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;

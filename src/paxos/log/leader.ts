@@ -72,8 +72,8 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
   // Other replicas have compacted slots that this leader has not applied. The leader proposes nothing until it has
-  // installed a snapshot. That snapshot may cover later slots, too, and a proposal in one of them could conflict with
-  // it.
+  // installed a snapshot. The snapshot may also cover later slots, and a proposal in such a slot could conflict with
+  // the snapshot.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;

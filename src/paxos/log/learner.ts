@@ -36,9 +36,9 @@ import { countFittingBatches } from '../command.js';
 // Decisions that the leader reports.
 
 /**
- * Records decisions that a leader's message implies. The leader of `ballot` says that all slots below `decided` are
- * decided, so in these slots, a value that this replica accepted at exactly that ballot is the decided one. A value
- * accepted at another ballot might not be.
+ * Records the decisions that a leader's message implies. The leader of `ballot` says that all slots below `decided` are
+ * decided. If this replica accepted a value in such a slot at exactly that ballot, the value is the decision. A value
+ * from another ballot might not be the decision.
  */
 export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: Slot, effects: Effect[]): void {
   const { learner, acceptor } = replica;
@@ -126,7 +126,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // Ends the slot's commander. If the decision came from another replica, the commander might otherwise wait for
+    // Removes the slot's commander. If the decision came from another replica, the commander might otherwise wait for
     // votes that never arrive.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });

@@ -54,8 +54,9 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one change may be in progress, or the second could depend on members that the first removes. The check visits
-  // every slot in flight, so it is skipped while the change still waits for heartbeat replies.
+  // Only one change may be in progress. A second change could otherwise depend on members that the first change
+  // removes. `hasChangeInProgress` visits every slot in flight, so it is not called while the change waits for
+  // heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // An invalid change is proposed, too, because its result in the log tells the client the reason.
   if (after === null) return formatCommand(command);
@@ -142,10 +143,10 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completion. Once the client learns that a change is done, users may switch off the removed members. By then the new
-// members must hold enough copies of the log to survive the loss of as many disks as their quorums tolerate. So the
-// leader answers only once enough new members have applied all slots before the change. Until then, a `blocked` effect
-// names the members that lack these slots.
+// Completion. Once the client learns that a change is done, users may switch off the removed members. The log must then
+// be safe with the new members alone, even if they lose as many disks as their quorums tolerate. So the leader answers
+// only once enough new members have applied all slots before the change. Until then, a `blocked` effect names the
+// members that lack these slots.
 
 /** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
 export function recordFollowerStatus(
@@ -215,7 +216,10 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
   return newest === null ? [] : membersMissingForQuorum(newest, holdsLog);
 }
 
-/** Emits a `blocked` effect with the members that lack the log and the removed members, unless both are unchanged. */
+/**
+ * Emits a `blocked` effect, unless it would repeat the previous one. `nodes` are the members that lack the log, and
+ * `removed` are the removed members.
+ */
 function reportMembersLackingLog(
   leader: Leader,
   nodes: readonly NodeId[],

@@ -82,8 +82,8 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
 }
 
 /**
- * Finds the N in "members ... from slot N on", the result of a successful membership change. The new members vote from
- * slot N on. Returns null for the result of an invalid change.
+ * Returns the slot from which the new members vote. That is the N in the result of a successful membership change:
+ * "members ... from slot N on". Returns null for the result of an invalid change.
  */
 export function firstSlotOfChange(result: string): Slot | null {
   const [, slot] = /^members .* from slot (\d+) on$/.exec(result) ?? [];
@@ -98,7 +98,7 @@ export function configurationAfterChange(membership: Membership, operation: stri
   return nextConfiguration(membership, base, base.from, parsed.change);
 }
 
-/** Drops the configurations that only vote on slots below `slot`. The replica must have compacted these slots. */
+/** Drops the configurations that vote only on slots below `slot`. Call it only after these slots are compacted. */
 export function dropOldConfigurations(membership: Membership, slot: Slot): void {
   membership.configurations = configurationsFrom(membership, slot);
 }
@@ -152,9 +152,9 @@ function nextConfiguration(
 }
 
 /**
- * Returns the quorum sizes of a new configuration. If the number of members is unchanged, so are the sizes. Otherwise
- * the initial sizes are used if phase1 + phase2 is exactly one more than the new number of members. In all other cases
- * both quorums are majorities.
+ * Returns the quorum sizes of a new configuration with `size` members. If the number of members is unchanged, the sizes
+ * stay. Otherwise the sizes of the first configuration are used if they fit exactly: phase1 + phase2 = size + 1. In all
+ * other cases both quorums are majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
   if (base.members.length === size) return base.quorums;
@@ -317,8 +317,8 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * command, because all replicas must execute the same text.
  *
  * If a node has not asked to join, its disk id is unknown. The leader still proposes the command, which then fails with
- * a result that says so. The leader must not reject the command itself, because another copy of it could still be
- * decided later.
+ * a result that says so. The leader must not answer with this failure directly, because a resent copy of the command
+ * could still be decided later.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -59,8 +59,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // After a snapshot was restored, the members come from the snapshot. This record then only supplies configuration
-      // 0, which identifies the log.
+      // If a snapshot was restored, the members come from that snapshot. This record is then needed only for
+      // configuration 0, which identifies the log.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);

@@ -161,8 +161,8 @@ export function recordSnapshotPart(
     fetch.from = from;
     return addPart(fetch, part, text, false);
   }
-  // If the sending replica now has a newer snapshot, the transfer restarts with that one. A different snapshot from any
-  // other replica is ignored during a transfer.
+  // This part belongs to a different snapshot. If it comes from the transfer's sender and is newer, the transfer
+  // restarts with that snapshot. Otherwise the part is ignored.
   const isOvertaken = from === fetch.from && slot > fetch.slot;
   return isOvertaken ? addPart(startFetch(from, message), part, text, true) : unchangedFetchResult(fetch);
 }

@@ -53,7 +53,7 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // The log was compacted first, to make the checkpoint smaller. Nothing is sent before the checkpoint is on disk.
+  // `compactLog` runs before this, so that the checkpoint is smaller. Nothing is sent before the checkpoint is on disk.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
@@ -261,8 +261,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` if the disk still has accepted values in lower slots, which shows that these slots were not
- * dropped. Call this after all records are restored.
+ * Corrects `compactedBelow` after a restart. If the disk still has an accepted value in a lower slot, that slot was not
+ * dropped, so `compactedBelow` is lowered to it. Call this after all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;

@@ -171,7 +171,7 @@ type PreVote = {
   readonly preVoteRepliers: Set<NodeId>;
   /** Members that hear no leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /** Members that hear no leader and have promised no ballot above that of the suspended leader. */
+  /** Members that would let the suspended leader resume: they hear no leader and have promised no higher ballot. */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -194,7 +194,7 @@ export type Scout = {
    * `appliedBelow` before it asks the new members.
    */
   prepareFromSlot: Slot;
-  /** For each member id, the first slot that the member's complete promise covers. */
+  /** The slot at which each member's promise begins, by member id. Only complete promises are listed. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
@@ -209,7 +209,7 @@ export type Scout = {
    * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
-  /** For each configuration number, the first slot that the promises of a quorum cover. */
+  /** Cache for `hasPromisesFor`: for each configuration number, the lowest slot that a quorum of promises covers. */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
@@ -258,7 +258,7 @@ export type Leader = {
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
-  /** The number of the configuration that lacked a quorum of promises at the last check-quorum, or null. */
+  /** If a configuration lacked a quorum of promises at the last check-quorum, this is its number. Otherwise null. */
   unpromisedConfigurationNumber: number | null;
   /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
   appliedAtLastCheck: Slot | null;
@@ -347,8 +347,8 @@ export type ExecutedCommand = {
 /** Clients that keep sending requests to this replica although it does not lead; see requests.ts. */
 type RedirectedClients = {
   /**
-   * Number of times that the catch-up timer has fired (ticks). A client's requests within one tick count as one,
-   * because the client may have sent them before it received the redirect.
+   * Number of times that the catch-up timer has fired (ticks). A client's requests within one tick count as one
+   * request, because the client may have sent them all before the first redirect reached it.
    */
   tick: number;
   /** Redirected clients by session, ordered by their latest request. */

@@ -160,8 +160,8 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
 }
 
 /**
- * Reactivates an inactive decree when a node asks about it. The proposer then handles the next `timersAfterQueryMax`
- * timers, because the node might not ask again.
+ * Reactivates an inactive decree when a node asks about it. The node might not ask again, so the proposer keeps working
+ * on the decree until `timersAfterQueryMax` timers have fired.
  */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;

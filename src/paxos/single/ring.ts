@@ -62,8 +62,8 @@ export function setSilenceTimer(ring: RingElection): Effect {
 }
 
 /**
- * Starts another election if no election message has arrived since the timer was set. The silence suggests that the
- * winner has crashed, or a node that held a token.
+ * Starts another election if no election message has arrived since the timer was set. The silence suggests a crash,
+ * either of the winner or of a node that held a token.
  */
 export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'election-silence' }): Effect[] {
   // This timer is for an earlier election. The current one has a timer of its own.
@@ -118,8 +118,9 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node that learns of an election sends its own token, even after it has seen a higher one. The highest
-  // candidate might be unable to receive messages and never learn that it won. Another node can then win instead.
+  // Every node that learns of an election sends its own token, even if it has seen a higher token. The reason: the
+  // highest candidate might be unable to receive messages, and would never learn that it won. Another node can then win
+  // instead.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';

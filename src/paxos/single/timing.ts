@@ -4,7 +4,7 @@ import type { TimerWait } from '../timing.js';
 export const singleDecreeTimerWaits = {
   tokenResend: { minMs: 60, maxMs: 90, growthPercent: 150, ceilingMs: 400 },
   /**
-   * How long a node waits for election messages before it restarts the election. This is longer than it takes to skip a
+   * How long a node waits for election messages before it restarts the election. The wait is long enough to skip a
    * crashed neighbour and to announce the roles. It grows with each election, in case tokens need more time to circle
    * the ring.
    */

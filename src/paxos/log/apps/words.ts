@@ -1,5 +1,5 @@
 /**
- * Splits an operation into words. A word goes in double quotes if it contains a space or a quote, or begins with a
+ * Splits an operation into words. A word must be in double quotes if it contains a space or a quote, or begins with a
  * parenthesis. Within quotes, a quote or backslash is escaped with a backslash. `(none)` stands for a missing value.
  */
 
