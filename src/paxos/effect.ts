@@ -104,7 +104,7 @@ export type Input =
   | { readonly type: 'open-decree'; readonly decree: Decree }
   /** Replaces the workload of a log's client. Null stops it. */
   | { readonly type: 'load'; readonly workload: Workload | null }
-  /** A hosted program or one of its clients does something without a known cause, such as a message or a timer. */
+  /** A hosted program or one of its clients takes a step. No known message or timer caused this step. */
   | { readonly type: 'act' };
 
 export type Effect =

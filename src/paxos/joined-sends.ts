@@ -16,8 +16,8 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part. That
- * way the checker sees all contributing steps before it sees the message, as it requires.
+ * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part. The
+ * checker requires this: it must see all contributing steps before it sees the message.
  *
  * `wholeBytesMax` is the size of the largest datagram that fits in one IP fragment. Messages are not merged beyond this
  * size. A larger datagram would be split into fragments again, and one lost fragment would lose the whole datagram.

@@ -193,9 +193,9 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * If this status answers a probe that contained a configuration, this is the latest configuration that the
-       * acceptor persisted. Otherwise it is the active configuration, or the persisted one if the acceptor knows no
-       * active one.
+       * If the acceptor answers a probe that contained a configuration, it sends its latest persisted configuration. In
+       * all other cases it sends the active configuration. If it knows no active configuration, it sends the persisted
+       * configuration instead.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;

@@ -257,8 +257,9 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // An acceptor refuses a configuration if it has persisted a higher number, even if that number never became active.
-  // So `base` can stay only if its number is the highest (`last`). Otherwise the next configuration gets `last + 1`.
+  // Once an acceptor has persisted a configuration, it refuses lower numbers, even if that configuration never became
+  // active. So `base` can stay only if its number is the highest (`last`). Otherwise the next configuration gets
+  // `last + 1`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null

@@ -318,9 +318,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, no matter from which slot on. The function asks about the highest possible
- * slot, because every promise covers that slot. It subtracts 1 from `MAX_SAFE_INTEGER`, because `hasPromisesFor` uses
- * that number to mean "no quorum".
+ * Whether a phase-1 quorum has promised, regardless of where the promises begin. The function asks about the highest
+ * possible slot, because every promise covers that slot. It subtracts 1 from `MAX_SAFE_INTEGER`, because
+ * `hasPromisesFor` uses that number to mean "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);

@@ -207,8 +207,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Checks whether enough members of the newest configuration have applied all slots below `below` to form both quorums.
- * If so, returns an empty list. Otherwise returns the members that are behind.
+ * Checks which members of the newest configuration have applied all slots below `below`. If they are enough for both
+ * quorums, returns an empty list. Otherwise returns the members that are behind.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -488,8 +488,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Each promise covers the slots from its start on. `from` is the lowest slot that a whole quorum of promises
-    // covers. If no quorum has promised, `from` is higher than every slot.
+    // Promises may begin at different slots. `from` is the lowest slot that a whole quorum of promises covers. If no
+    // quorum has promised, `from` is higher than every slot.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }

@@ -95,9 +95,9 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asks proposers and other learners, not only acceptors. If an acceptor has lost its disk with its vote, only
-    // proposers and learners might still know the decision. The query also goes to this node, because its own acceptor
-    // may hold the missing vote.
+    // Asks proposers and other learners, not only acceptors. If an acceptor has lost its disk with its vote, proposers
+    // and learners might be the only nodes that know the decision. The query also goes to this node, because its own
+    // acceptor may hold the missing vote.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];

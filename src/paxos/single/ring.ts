@@ -129,7 +129,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node has not sent its token in this election. So the token must be from before the node's restart.
+  // An idle node has sent no token in this election since it started. So it sent this token before a restart.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
