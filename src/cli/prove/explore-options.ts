@@ -1,6 +1,6 @@
 /** Checks the options of `explore` and turns them into the bounds of an exploration. */
 import { type PropertyName, decreePropertyNames } from '../../checker/verdict.js';
-import { isLogBug, type BugName } from '../../paxos/bugs.js';
+import { isBroadcastBug, isLogBug, type BugName } from '../../paxos/bugs.js';
 import type { Exploration } from '../../sim/explore/exploration.js';
 import { logBoundsMax, explorableLogBugs, checkedLogProperties } from '../../sim/explore/log/bounds.js';
 import { formatQuantity } from '../../views/words.js';
@@ -39,6 +39,11 @@ export function explorationSubject(
   options: ExploreOptions,
   quirks: readonly BugName[],
 ): Exploration['subject'] | string {
+  const ofBroadcast = quirks.find(isBroadcastBug);
+  if (ofBroadcast !== undefined) {
+    const reason = 'is a bug of the atomic broadcast, which explore does not cover';
+    return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
+  }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
 }
 
@@ -54,6 +59,8 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
     return `--only ${only} needs --log: ${only} is a property of a log`;
   if (loss === true && duplicate === 'any')
     return '--loss has no effect with --duplicate any, which already covers lost messages';
+  const ofLog = quirks.find(isLogBug);
+  if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
     const seeGallery = `see paxos-tui gallery ${outside}`;
