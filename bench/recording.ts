@@ -10,9 +10,11 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exitCodes } from '../src/cli/exit-codes.js';
 import { createMachine } from '../src/paxos/machine.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
+import { recordingLine } from '../src/schema/released-names.js';
 import { createWorld, loopbackPace } from '../src/sim/world.js';
 import { median, print } from './figures.js';
 
@@ -52,7 +54,7 @@ async function record(file: string): Promise<number> {
     createMachine,
     pace: loopbackPace,
     onRecord: (told) => {
-      lines.push(`${JSON.stringify(told)}\n`);
+      lines.push(`${recordingLine(told)}\n`);
       if (lines.length === 1_000) flush();
     },
   });
@@ -67,7 +69,9 @@ type Usage = { readonly seconds: number; readonly memory: number };
 const tells = ['--require', join(root, 'bench', 'usage.cjs')];
 
 function usageOf(args: readonly string[]): Usage {
-  const { stderr } = spawnSync(process.execPath, [...tells, ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const { stderr, status } = spawnSync(process.execPath, [...tells, ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
+  // A refusal is quick, and would look like a very good figure.
+  if (status === exitCodes.badInput) throw new Error(`the recording was refused: ${stderr}`);
   return usageIn(stderr.toString());
 }
 
