@@ -26,7 +26,7 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
   if (!summary.ok) return exitWithUsageError(summary.reason);
   if (summary.missingEndRecord !== null) {
     printNotice(`${file}: the end of the recording is missing`);
-    decisionSearch.addMissingEndRecord(summary.missingEndRecord);
+    decisionSearch.judge(summary.missingEndRecord);
   }
   const { run, certifier, last, verdict } = decisionSearch.result();
   if (asked !== null && asked > last) {
@@ -83,7 +83,7 @@ class DecisionSearch {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') this.#run = record;
     this.#finalReason.fold(record);
-    this.addMissingEndRecord(record);
+    this.judge(record);
     this.#last = decreeNumber(Math.max(this.#last, highestDecreeIn(record)));
   }
 
@@ -91,7 +91,7 @@ class DecisionSearch {
    * Passes a record to the certifier and the judge, but not to `#finalReason`. This is meant for the end record that we
    * make up for a truncated recording: that record must not change the explanation of why nothing is decided.
    */
-  addMissingEndRecord(record: TraceRecord): void {
+  judge(record: TraceRecord): void {
     this.#certifier.fold(record);
     this.#judge.fold(record);
   }
