@@ -91,8 +91,11 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --log --learners 1', '--learners has no effect with --log: every replica learns'],
   ['explore --log --loss', '--loss has no effect with --log, which already covers lost and duplicated messages'],
   ['explore --log --timers 1', '--timers has no effect with --log, which already covers resent messages'],
-  ['explore --quirk unites-runs', '--quirk unites-runs is a bug of the atomic broadcast, which explore does not cover'],
-  ['explore --quirk executes-again', '--quirk executes-again needs --log'],
+  [
+    'explore --quirk unites-runs',
+    '--quirk unites-runs is a bug of the atomic broadcast, which explore does not cover; see paxos-tui gallery unites-runs',
+  ],
+  ['explore --quirk executes-again', '--quirk executes-again needs --log: it is a bug of replicated logs'],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
   [
     'explore --log --quirk forgets-promise',
