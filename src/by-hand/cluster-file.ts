@@ -59,7 +59,7 @@ export async function loadStandaloneCluster(
 }
 
 const keyRequiredText =
-  'expected localhost or 127.0.0.1 (for several hosts, add --key FILE; "paxos-tui key FILE" makes that file)';
+  'expected localhost or 127.0.0.1 (other hosts need --key FILE; create the file with "paxos-tui key FILE")';
 
 /**
  * Returns the preset of a cluster whose nodes are started by hand. Every dashboard of the cluster uses the same preset.

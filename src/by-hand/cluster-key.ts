@@ -52,7 +52,7 @@ export async function loadClusterFile(
 }
 
 export const keyNotNeededText = (keyFile: string | undefined, config: string): string =>
-  `--key ${keyFile}: all replicas of ${config} run on this host and need no key`;
+  `--key ${keyFile}: no key is needed, since all replicas of ${config} run on this host`;
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
@@ -74,7 +74,7 @@ export function readKeyFile(file: string): KeyResult {
   } catch (error) {
     const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
     const why = isAbsent
-      ? `there is no such file; "paxos-tui key FILE" makes one`
+      ? `there is no such file; create it with "paxos-tui key FILE"`
       : `cannot be read (${errorReason(error)})`;
     return { ok: false, reason: `--key ${file}: ${why}` };
   }

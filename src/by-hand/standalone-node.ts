@@ -213,7 +213,7 @@ async function openHostSocket(
       `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ` + `${replicaIdHint(ownIndex, hosts, places)}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `, since ${hosts[ownIndex]} is another host` : '';
+  const whose = isStray ? `, since this replica belongs on another host (${hosts[ownIndex]})` : '';
   const all = `port ${socket.port} on all addresses of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }

@@ -163,7 +163,7 @@ function createProgram(version: string): Command {
     .option('--sim', 'simulate the cluster in virtual time, without processes')
     .option(
       '--app <app>',
-      `app that the replicas run: ${appNames.join(', ')}, or your own state machine file`,
+      `app that the replicas run: ${appNames.join(', ')}, or a file with your own state machine`,
       parseApp,
     )
     .option('--seed <number>', 'seed of the random faults and timers', parseSeed)
@@ -178,7 +178,7 @@ function createProgram(version: string): Command {
         .choices(sentenceLevels)
         .default('info'),
     )
-    .option('--no-color', 'no colours, like NO_COLOR in the environment')
+    .option('--no-color', 'no colours (same as setting NO_COLOR)')
     .option('--ascii', 'draw with ASCII characters only (default: depends on the terminal and locale)')
     .option('--no-ascii', 'draw lines and arrows even if the locale is not UTF-8')
     .version(version, '-V, --version', 'print the version')

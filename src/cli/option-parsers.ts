@@ -25,5 +25,5 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
-  throw new InvalidArgumentError('expected a number of acceptors from 0 to 3, or 2/5 for 2 of 5');
+  throw new InvalidArgumentError('expected a number of acceptors from 0 to 3, or a form such as 2/5 (2 of 5)');
 }

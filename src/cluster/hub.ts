@@ -184,7 +184,7 @@ export class WebSocketHub {
       else if (rights.mayControl) {
         void this.options.onRequest(frame.request).then((answer) => tell({ type: 'answer', id: frame.id, answer }));
       } else {
-        const reason = 'this dashboard can only watch: it does not have the control token of the run';
+        const reason = 'this dashboard can only watch: it does not have the token needed to control the run';
         tell({ type: 'answer', id: frame.id, answer: { ok: false, reason } });
       }
     });

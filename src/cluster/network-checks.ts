@@ -112,7 +112,7 @@ async function probeMulticastGroup(group: MulticastGroup, multicast: MulticastSe
     const comesBack = await receivesOwnDatagram(sender, receiver, group);
     return comesBack
       ? null
-      : `a test datagram sent to ${place} never arrived; choose another interface with --set interface=`;
+      : `a test datagram sent to ${place} never arrived; choose another interface with --set interface=ADDRESS`;
   } catch (error) {
     return probeErrorReason(error as NodeJS.ErrnoException, place);
   } finally {

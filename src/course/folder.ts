@@ -107,7 +107,7 @@ const isBrokenSymlink = (file: string): boolean =>
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 const windowsLineEndsText =
-  'Windows line endings, which a shell reads as part of the last word: save the file with \\n line endings';
+  'Windows line endings (a shell reads the \\r as part of the last word): save the file with Unix line endings';
 
 /**
  * Finds configuration files that are not named paxos.conf, such as config.txt. A file counts if it has a line for each
@@ -132,7 +132,7 @@ function readConf(folder: string, config: string | null): ConfResult {
   const text = readFileSync(file, 'latin1');
   const missing = missingRoles(text);
   if (missing.length === 0) return { ok: true, text };
-  const expected = `expected a line for each role, such as ${missing[0]} 239.0.0.1 6000`;
+  const expected = `expected a line for each role, such as "${missing[0]} 239.0.0.1 6000"`;
   return failureResult(`${file}: ${expected}; found no line for ${formatList(missing)}`);
 }
 

@@ -146,7 +146,7 @@ class CourseSession {
       },
       restart: (node) => this.#programs.restart(node, () => this.#start(node, [])),
       propose: (value) => this.#submitTypedValue(value),
-      loadRefusalReason: 'hosted clients get all their values when they start: see --values',
+      loadRefusalReason: 'the clients get all their values at the start: set how many with --values',
     });
   }
 
@@ -290,7 +290,7 @@ class CourseSession {
       return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
     const silent = `${name} opened no socket for a multicast group within ${listenTimeoutMs / 1_000} s`;
-    const expected = `it must listen on the port that its config file gives for ${role}`;
+    const expected = `it must listen on the port for ${role} in its config file`;
     return { reason: `${silent}: ${expected}${lastError}`, problem: 'late' };
   }
 
@@ -303,7 +303,7 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const what = `SIGTERM missed processes of ${name} that lack the config path in their command line`;
+    const what = `SIGTERM missed processes of ${name}, since the config path is not in their command line`;
     this.#run.note('warning', `${what}: ${truncateText(first, 80)}${more}`);
   }
 
@@ -418,7 +418,7 @@ class CourseSession {
     if (learner === undefined) return;
     const messages = formatQuantity(receivedBy(learner), 'message');
     const received = `${learner.name} received ${messages} but has printed nothing yet`;
-    const why = 'it may be waiting for a value that it missed, or not flushing its output after each line';
+    const why = 'it may be waiting for a value that it missed, or it may not flush its output after each line';
     const warning = `${received}: ${why}${learner.program?.bufferedOutputHint() ?? ''}`;
     this.#silence = { learner, warning };
     this.#run.note('warning', warning);
@@ -523,8 +523,8 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'that copy bypasses the relay, so it is never lost or delayed';
-    this.#run.note('info', `${name} sends to all ${role}, and receives a copy itself: ${limit}`);
+    const limit = 'its own copy bypasses the relay, so it is never lost or delayed';
+    this.#run.note('info', `${name} multicasts to all ${role}, including itself: ${limit}`);
   }
 
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {

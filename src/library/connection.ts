@@ -60,13 +60,13 @@ export async function openConnection(
 ): Promise<Connection> {
   const running = key === undefined ? await listRunningClusters() : [];
   if (config === undefined)
-    return attachToOnly(running, 'you have no running cluster: start one with paxos-tui run2', listener);
+    return attachToOnly(running, 'you have no running cluster: start one with "paxos-tui run2"', listener);
   const described = describeCluster(config, presetsFolder);
   const matching = running.filter(({ preset }) => preset.name === config || hasSameAddresses(preset, described));
   if (matching.length > 0) return attachToOnly(matching, '', listener);
   if (described.configuration.multicast !== undefined) return openBroadcastClient(config, listener);
   if (described.configuration.log !== undefined) return openLogClient(config, key, app, listener);
-  throw new PaxosError(`${config}: this cluster is not running; start it with paxos-tui ${config}`, false);
+  throw new PaxosError(`${config}: this cluster is not running; start it with "paxos-tui ${config}"`, false);
 }
 
 function describeCluster(config: string, presetsFolder: string): Preset {
@@ -115,7 +115,7 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `${preset.name} runs with trace: ${preset.trace}, but a client needs trace: steps to get its answers`,
+      `${preset.name} runs with "trace: ${preset.trace}", but a client needs "trace: steps" to get its answers`,
       false,
     );
   const attached = await attachSession(only.url);

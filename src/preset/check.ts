@@ -227,7 +227,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
   if (untold === undefined) return null;
-  return { path: ['title'], text: `the title must name every quirk: add ${untold}` };
+  return { path: ['title'], text: `the title must mention every broken version in "quirks": add ${untold}` };
 }
 
 // Converts the faults in a preset, and checks the nodes that they name.

@@ -66,7 +66,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   storage: v.optional(
     describe(
       oneOfShape(['memory', 'disk']),
-      'Where promises and votes are stored. With memory, a node forgets them when its process ends.',
+      'Where promises and votes are stored. With "memory", a node forgets them when its process ends.',
     ),
     'disk',
   ),
@@ -74,7 +74,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a headless run. Use the speed at which you tried the timed faults, so that they hit the same moments.',
+      'Speed of a headless run. If you timed your faults at one speed, use it here too, so they hit the same steps.',
     ),
     'full',
   ),
@@ -112,7 +112,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of quirks')),
-      'Broken versions of Paxos that all nodes run, named as in the gallery. The title must contain each name.',
+      'Names of broken versions of Paxos (see the gallery) for all nodes to run. The title must contain each name.',
     ),
     [],
   ),

@@ -21,7 +21,7 @@ export function presetKindOf(data: unknown): PresetKindResult {
     return multicastKindOf(replicas, ofLog);
   }
   if (ofDecrees !== undefined && replicas !== undefined) {
-    const text = `cannot mix ${replicas} and ${ofDecrees}: use either replicas, or proposers, acceptors and learners`;
+    const text = `cannot mix ${replicas} and ${ofDecrees}: a cluster has either replicas or separate roles`;
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {

@@ -99,7 +99,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
       return { path: [...path, 'lanes'], text: `expected at most ${operationsMax} operations, found ${operations}` };
     }
     if (!hasValidSessionEnd(client)) {
-      const reason = 'nothing runs after a session ends';
+      const reason = 'a client cannot send operations after it ends its session';
       const text = `expected ${endSessionCommand} only once, at the end of a lane: ${reason}`;
       return { path: [...path, 'lanes'], text };
     }

@@ -75,32 +75,32 @@ const clientShape = v.pipe(
       describe(
         v.array(laneShape, expectedMessage('a list of lanes, each a list of operations')),
         'Lists of operations. Within a list, an operation is sent when the previous one ' +
-          'is answered. $client stands for the number of the client, from 0.',
+          'is answered. $client is replaced by the number of the client, counting from 0.',
       ),
     ),
     keys: v.optional(
       describe(
         v.array(singleLineShape('a word'), expectedMessage('a list of words')),
-        'Repeats the lanes for each of these words. $key stands for the word.',
+        'The lanes are repeated for each of these words, with $key replaced by the word.',
       ),
     ),
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'Number of times that each lane is repeated. $number stands for the repetition, from 1.',
+        'How many times each lane is repeated. $number is replaced by 1, 2, 3 and so on.',
       ),
     ),
-    pause: v.optional(delayShape('Pause before each operation, at full pace: 90ms, or 0ms-200ms for a random one.')),
+    pause: v.optional(delayShape('Pause before each operation, at full pace: 90ms, or 0ms-200ms for a random pause.')),
     load: v.optional(describe(clientLoadShape, 'Random operations, each sent as soon as an earlier one is answered.')),
     after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
   }),
   v.check(
     ({ lanes, load }) => lanes === undefined || load === undefined,
-    'a client can have lanes or load, but not both',
+    'a client can have "lanes" or "load", but not both',
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    `${laneKeys.join(', ')} can only be used with lanes`,
+    `${laneKeys.join(', ')} can only be used with "lanes"`,
   ),
 );
 
@@ -174,7 +174,7 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are members from the start. They get the first ids; joiners and clients follow.',
+            'Number of replicas that are members from the start. They get the lowest ids, before joiners and clients.',
           ),
         ),
         joiners: v.optional(
@@ -196,7 +196,7 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Clients, one process each. A client with neither lanes nor load sends what you type.',
+      'Clients, one process each. A client without "lanes" or "load" sends what you type.',
     ),
     [],
   ),
@@ -215,7 +215,7 @@ export const logShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What must happen in a headless run for exit code 0.',
+      'What a headless run must achieve to exit with code 0.',
     ),
     {},
   ),

@@ -36,8 +36,8 @@ const clientShape = sectionShape({
         [valueCountShape, v.array(valueShape, expectedMessage('a list of values'))],
         expectedMessage(`a whole number from 0 to ${valuesMax}, or a list of values`),
       ),
-      'Either how many random numbers (0 to 32767) the client submits, or ' +
-        'a list of lines to submit. Default: the top-level `values`.',
+      'Values to submit: a list of lines, or a count of random ' +
+        'numbers (each from 0 to 32767). Default: the top-level `values`.',
     ),
   ),
   after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
@@ -133,7 +133,10 @@ export const multicastShape = sectionShape({
     'Nodes of the protocol, one process each: p1, p2, a1 and so on.',
   ),
   values: v.optional(
-    describe(valueCountShape, 'Number of random values that each client submits. With 0 it submits what you type.'),
+    describe(
+      valueCountShape,
+      'Number of random values that each client submits. If 0, the clients submit what you type.',
+    ),
     0,
   ),
   clients: v.optional(
@@ -156,13 +159,13 @@ export const multicastShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['learned', 'undecided']),
-            'learned: all running learners print every submitted value, in the same order.',
+            '"learned" means that all running learners print every submitted value, in the same order.',
           ),
           'learned',
         ),
         within: runTimeLimitShape,
       }),
-      'What must happen in a headless run for exit code 0.',
+      'What a headless run must achieve to exit with code 0.',
     ),
     {},
   ),

@@ -38,11 +38,11 @@ function parseOverride(text: string): Override | string {
   const key = text.slice(0, Math.max(equals, 0)).trim();
   if (equals < 1 || key === '') return 'expected key=value, such as loss=20%';
   const path = parsePath(key);
-  if (path === null) return 'expected a key such as loss, nodes.acceptors or clients.0.value before the =';
+  if (path === null) return 'expected a key before "=", such as loss, nodes.acceptors or clients.0.value';
   const written = text.slice(equals + 1).trim();
   if (path.at(-1) === 'value') return { text, path, value: written === 'null' ? null : written };
   const document = parsePlainYaml(written);
-  if (document === null || document.errors.length > 0) return 'the value after the = is not valid YAML';
+  if (document === null || document.errors.length > 0) return 'the value after "=" is not valid YAML';
   return { text, path, value: document.toJS() };
 }
 

@@ -92,8 +92,8 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 };
 
 const lossBurstShape = sectionShape({
-  enter: ratioShape('Probability that a burst begins, for each message: 0.05 or 5%.'),
-  leave: ratioShape('Probability that a burst ends, for each message.'),
+  enter: ratioShape('Probability per message that a burst of losses begins: 0.05 or 5%.'),
+  leave: ratioShape('Probability per message that a burst of losses ends.'),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
 
@@ -112,7 +112,7 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     loss: v.optional(ratioShape('Probability that a message is lost: 0.2 or 20%.'), 0),
     duplicate: v.optional(ratioShape('Probability that a message arrives twice: 0.2 or 20%.'), 0),
-    delay: v.optional(delayShape('Delay of each message at full pace: 90ms, or 80ms-120ms for a random one.'), '0ms'),
+    delay: v.optional(delayShape('Delay of each message at full pace: 90ms, or 80ms-120ms for a random delay.'), '0ms'),
     reorder: v.optional(ratioShape('Probability that a message is overtaken by later messages on the same link.'), 0),
     burst: v.optional(
       describe(lossBurstShape, 'Messages are lost in bursts, on each link separately (Gilbert-Elliott model).'),
@@ -145,8 +145,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'When the node crashes: before its answer is on disk; with half of it on disk; with all of it on disk but ' +
-        'not sent; or before the node sends a message of this type.',
+      'When the node crashes: before, during or after the disk write for a message of the type in "on" ' +
+        '(always before it replies), or before it sends a message of that type.',
     ),
     on: messageTypeShape(protocol, 'Type of the message at which the node crashes.'),
     nth: v.optional(
@@ -246,15 +246,17 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   wipe: v.optional(
     describe(
       v.boolean(expectedMessage('true or false')),
-      'With restart: the node gets an empty disk. An acceptor then no longer votes.',
+      'With "restart": the node gets an empty disk. An acceptor then no longer votes.',
     ),
   ),
   pause: v.optional(naming.nodeShape('Pauses this node (SIGSTOP).')),
   resume: v.optional(naming.nodeShape('Resumes this node (SIGCONT).')),
   loss: v.optional(
-    ratioShape('Probability that a message is lost, on all links or only on the links of `node`. 0 ends the loss.'),
+    ratioShape(
+      'Probability that a message is lost, on all links or only on the links of `node`. Use 0 to end the loss.',
+    ),
   ),
-  node: v.optional(naming.nodeShape('With loss: affects only messages from and to this node.')),
+  node: v.optional(naming.nodeShape('With "loss": only messages to and from this node are affected.')),
   partition: v.optional(partitionShape(naming, 'Messages between these groups of nodes are lost.')),
   heal: v.optional(trueShape('Ends the partition.')),
   cut: v.optional(linkShape(naming, 'All messages in this direction are lost.')),
@@ -308,8 +310,11 @@ export const plannedFaultShape = (naming: NodeNaming) =>
       (fault) => nodeActionNames.filter((name) => fault[name] !== undefined).length === 1,
       `a fault needs exactly one action: ${nodeActionNames.join(', ')}`,
     ),
-    v.check((fault) => fault.wipe === undefined || fault.restart !== undefined, 'wipe can only be used with restart'),
-    v.check((fault) => fault.node === undefined || fault.loss !== undefined, 'node can only be used with loss'),
+    v.check(
+      (fault) => fault.wipe === undefined || fault.restart !== undefined,
+      '"wipe" can only be used with "restart"',
+    ),
+    v.check((fault) => fault.node === undefined || fault.loss !== undefined, '"node" can only be used with "loss"'),
   );
 
 export function timedEventOf(fault: PlannedFault): TimedEvent {

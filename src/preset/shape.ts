@@ -24,7 +24,7 @@ const nodeCountShape = (role: string) =>
   );
 
 const clientShape = sectionShape({
-  value: describe(clientValueShape(), 'The value that this client proposes. With null it proposes what you type.'),
+  value: describe(clientValueShape(), 'The value that this client proposes. If null, it proposes what you type.'),
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
@@ -32,7 +32,10 @@ const clientShape = sectionShape({
     ),
     0,
   ),
-  after: v.optional(durationShape('Time between START and the request, at full pace.'), '0ms'),
+  after: v.optional(
+    durationShape('How long the client waits after START before it sends its request, at full pace.'),
+    '0ms',
+  ),
 });
 
 export const singleDecreeShape = sectionShape({
@@ -58,12 +61,15 @@ export const singleDecreeShape = sectionShape({
     describe(
       sectionShape({
         outcome: v.optional(
-          describe(oneOfShape(['decided', 'undecided']), 'decided: every running learner and client knows the value.'),
+          describe(
+            oneOfShape(['decided', 'undecided']),
+            '"decided" means that every running learner and client knows the value.',
+          ),
           'decided',
         ),
         within: runTimeLimitShape,
       }),
-      'What must happen in a headless run for exit code 0.',
+      'What a headless run must achieve to exit with code 0.',
     ),
     {},
   ),

@@ -108,7 +108,7 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
     const meeting: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isDiscoveryRecord(meeting)
       ? meeting
-      : `${path} does not contain a dashboard's address; remove it and run attach again`;
+      : `${path} does not contain a dashboard's address; remove it and run "attach" again`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : `${path} cannot be read: ${errorReason(error)}`;
@@ -122,7 +122,7 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   if (stat.uid !== userId()) return `${path} belongs to another user, so it is ignored`;
   if ((stat.mode & 0o077) === 0) return null;
   const mode = (stat.mode & 0o777).toString(8);
-  return `${path} is accessible to other users (mode ${mode}), so it is ignored; remove it and run attach again`;
+  return `${path} is accessible to other users (mode ${mode}), so it is ignored; remove it and run "attach" again`;
 }
 
 function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {

@@ -198,7 +198,7 @@ describe('what others could have read or made is not trusted', () => {
     await one.waitFor(/^waiting for replicas 1 and 2$/m);
     expect(one.stderr()).toBe(
       `paxos-tui: ${path.join(meetings, file)} is accessible to other users (mode 644), so it is ignored; ` +
-        'remove it and run attach again\n',
+        'remove it and run "attach" again\n',
     );
     expect(watcher.stdout()).not.toMatch(/"found"/);
   });
@@ -216,7 +216,7 @@ describe('what others could have read or made is not trusted', () => {
 });
 
 test('without a cluster that runs it says how to start one', async () => {
-  const sentence = 'you have no running cluster; start one with paxos-tui PRESET';
+  const sentence = 'you have no running cluster; start one with "paxos-tui PRESET"';
   expect(await run('attach')).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
 });
 
@@ -247,7 +247,7 @@ describe('what a key cannot be had for is said in one sentence', () => {
     const groups = ['clients', 'proposers', 'acceptors', 'learners'];
     const conf = file('paxos.conf', groups.map((name, index) => `${name} 239.0.0.1 ${5_000 + index}\n`).join(''));
     const { code, stderr } = await run('attach', '--config', conf, '--key', 'cluster.key', '--headless');
-    const sentence = `the nodes of ${conf} use multicast, which has no key; leave out --key`;
+    const sentence = `the nodes of ${conf} use multicast, which needs no key; leave out --key`;
     expect({ code, stderr }).toEqual({ code: 2, stderr: `paxos-tui: --key cluster.key: ${sentence}\n` });
   });
 });

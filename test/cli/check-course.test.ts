@@ -96,7 +96,7 @@ test('ten megabytes of bytes that are no text are judged to the last one', async
 describe('in one sentence it refuses', () => {
   test.each([
     [[], 'nothing to check: give a recording, or use --course and --proposed'],
-    [['--proposed', prop1], "--proposed and --acceptors need --course with the learners' files"],
+    [['--proposed', prop1], "--proposed and --acceptors need the learners' files too: add --course learn1 learn2"],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'is a folder, expected a file with one value in each line'],
     [

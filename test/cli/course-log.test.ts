@@ -31,7 +31,7 @@ async function warningsOf(seconds: number, answeredAtS: number | null): Promise<
 
 test('a proposer whom no acceptor answers says so, once', async () => {
   expect(await warningsOf(60, null)).toEqual([
-    'no acceptor answers the prepare: are enough of them running, and all with the same version of paxos-tui?',
+    'no acceptor answers the prepare; check that enough of them are running, with the same version of paxos-tui',
   ]);
 });
 

@@ -55,9 +55,9 @@ describe('what cannot be meant is refused', () => {
     [
       'acceptor 4 x',
       {},
-      'there are only 3 acceptors, so no acceptor 4; start every process with --acceptors 4 or more',
+      'there is no acceptor 4, since the cluster has only 3; start every process with --acceptors 4 or more',
     ],
-    ['client 1 x --out y', {}, '--out is for learners'],
+    ['client 1 x --out y', {}, '--out works only for learners'],
     ['client 1 x --acceptor 5', {}, 'there is no option --acceptor; did you mean acceptors?'],
     ['client 1 x --acceptors', {}, '--acceptors: expected a whole number from 1 to 19, found nothing'],
     ['client 1 x --loss 101%', {}, '--loss: expected a ratio from 0 to 1 or 0% to 100%, found "101%"'],

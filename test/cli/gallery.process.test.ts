@@ -20,7 +20,7 @@ describe('the gallery', () => {
     expect(code).toBe(0);
     expect(lines.filter((line) => !line.startsWith(' ')).slice(0, -2)).toEqual(bugNames);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
-    expect(lines.at(-1)).toBe(`${bugNames.length} broken versions; paxos-tui gallery NAME shows one`);
+    expect(lines.at(-1)).toBe(`${bugNames.length} broken versions; run "paxos-tui gallery NAME" to see one`);
   });
 
   test('is listed as JSON', async () => {
@@ -110,7 +110,7 @@ describe('a preset with a quirk', () => {
     const silent = file('silent.yaml', preset('Plain Paxos', 'skips-prepare'));
     const { code, stderr } = await runHere(silent, '--headless');
     expect(code).toBe(2);
-    expect(stderr).toContain('title: the title must name every quirk: add skips-prepare');
+    expect(stderr).toContain('title: the title must mention every broken version in "quirks": add skips-prepare');
   });
 
   test('is refused for a quirk that is not in the gallery, with the nearest one', async () => {

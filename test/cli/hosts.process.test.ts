@@ -165,7 +165,9 @@ test.skipIf(bridge === null || !isLong)(
     replicas[0]?.kill('SIGKILL');
     await replicas[0]?.exit;
     const stray = replica(0, 3);
-    await stray.waitFor(/on all addresses of this host \(10\.77\.0\.4\), since one is another host;/);
+    await stray.waitFor(
+      /on all addresses of this host \(10\.77\.0\.4\), since this replica belongs on another host \(one\);/,
+    );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
     const twice =
@@ -254,7 +256,7 @@ test.each([
   [
     'compose',
     '10.0.0.1 10000',
-    'CONFIG: Compose uses service names as hosts: expected a different name for ' +
+    'CONFIG: in Compose, each host is a service name: expected a different name for ' +
       'each replica, such as r0, found "10.0.0.1"',
   ],
   [

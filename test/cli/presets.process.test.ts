@@ -111,7 +111,7 @@ describe('people’s own files', () => {
       stdout: '',
       stderr:
         `paxos-tui: ${file}: its clients propose nothing until you type a value in the dashboard; ` +
-        'add one with --set clients.0.value=55\n',
+        'give a client a value with --set clients.0.value=55\n',
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');
     expect(given.code).toBe(0);

@@ -165,8 +165,7 @@ describe('export', () => {
     const large = recording('large', records);
     const { code, stderr } = await runHere('export', large, '--as', 'mermaid');
     expect(code).toBe(2);
-    const [, from, to] =
-      /messages; a diagram in mermaid can hold at most .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
+    const [, from, to] = /messages; the mermaid format can hold at most .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
     const narrowed = await runHere('export', large, '--as', 'mermaid', '--from', from ?? '', '--to', to ?? '');
     expect(narrowed).toMatchObject({ code: 0, stdout: expect.stringContaining('proposes') });
   });

@@ -52,7 +52,7 @@ describe('who is there and who leads', () => {
 
   test('one that keeps another log is told, with what to do', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 has the log of another run of this cluster: to let it join this run, stop it and empty its folder',
+      'replica 3 has the log of another run of this cluster: stop that replica and empty its folder to let it join',
     ]);
   });
 

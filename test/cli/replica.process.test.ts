@@ -55,7 +55,7 @@ describe('what cannot be started is refused in one sentence', () => {
     // With a disk of its own it runs, and the others say why they wait for it all the same.
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
-      /^a datagram from \S+ was refused: other cluster; start all replicas and clients with the same file, --f and --app$/m,
+      /^a datagram from \S+ was refused: other cluster; start all replicas and clients with the same config file, --f and --app$/m,
     );
   });
 });

@@ -41,7 +41,7 @@ describe('a scenario', () => {
         '  a1 receives prepare 1.p0 from p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );
-    expect(stderr).toContain('the answers of 1 of 12 commands differ from the file; --write updates the file');
+    expect(stderr).toContain('the answers to 1 of 12 commands differ from the file; use --write to update it');
   });
 
   test('is rewritten by --write, and then as written', async () => {
@@ -134,7 +134,7 @@ describe('the shipped scenarios', () => {
 
   test.each([
     ['one-value-is-chose', 'there is no scenario one-value-is-chose; did you mean one-value-is-chosen?'],
-    ['x', 'there is no scenario x; paxos-tui scenario lists them'],
+    ['x', 'there is no scenario x; run "paxos-tui scenario" for a list'],
     ['./one-value-is-chosen', './one-value-is-chosen: there is no such file'],
   ])('%s is none of them', async (name, sentence) => {
     expect(await runHere('scenario', name)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });

@@ -44,7 +44,7 @@ test('--out writes the scenario, --json has it in one object', async () => {
   const out = path.join(folder, 'shrunk.txt');
   expect(await shrunk({ out })).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining(`written to ${out}; replay it`),
+    stdout: expect.stringContaining(`written to ${out}; to replay it`),
   });
   const { stdout } = await shrunk({ json: true });
   expect(JSON.parse(stdout)).toMatchObject({

@@ -70,7 +70,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: nothing to shrink: every property held, and a run without a decision cannot be shrunk\n/,
+      /^seed 1: nothing to shrink, every property held \(a missing decision cannot be shrunk\)\n/,
     );
   });
 
@@ -78,7 +78,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("adding --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("the simulation adds --set 'clients.0.lanes=[[hello]]'");
     expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 live replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');
@@ -174,7 +174,7 @@ describe('seeds on many machines', () => {
     expect(early.code).toBe(4);
     const missing = 'sim run3 --seeds 3..4 --report 3-4.json';
     expect(early.stderr).toBe(
-      `paxos-tui: not run: 2 seeds, 3..4; run them with paxos-tui ${missing}, and merge that file, too\n`,
+      `paxos-tui: not run: 2 seeds, 3..4; run them with "paxos-tui ${missing}", then merge the new file too\n`,
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });
@@ -187,7 +187,7 @@ describe('seeds on many machines', () => {
     expect(filled).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });
 
     const again = await runHere('sim', '--merge', first, file('whole.json'));
-    const twice = `${file('whole.json')}: seeds 5..6 are also in ${first}; name only one of the two files`;
+    const twice = `${file('whole.json')}: seeds 5..6 are also in ${first}; leave out one of the two files`;
     expect(again).toMatchObject({ code: 2, stderr: `paxos-tui: ${twice}\n` });
     for (const [bytes, found] of [
       [200, 'the end of the report is missing'],

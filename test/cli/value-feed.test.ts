@@ -80,7 +80,7 @@ test('a mark and line ends of Windows are a part of the values, and are told onc
   await turn();
   expect(submitted).toEqual(['\u00ef\u00bb\u00bf5\r', '7\r', '9\r']);
   expect(notes).toEqual([
-    'the input begins with a byte-order mark, which becomes a part of the first value',
+    'the input begins with a byte-order mark, which becomes part of the first value',
     'the input has Windows line endings, so each value ends in \\r',
   ]);
 });

@@ -68,7 +68,7 @@ describe('what a user can do to the cluster', () => {
       'planned by the preset: kill a1 at 10 ms',
       'planned by the preset: restart a1 at 20 ms',
       'planned by the preset: resume a2 at 40 ms',
-      'could not do what the preset planned (resume a2 at 40 ms): a2 is not paused',
+      'an action planned by the preset failed (resume a2 at 40 ms): a2 is not paused',
     ]);
   });
 });

@@ -86,7 +86,7 @@ describe('a folder is read before anything in it is started', () => {
 
   test.each([
     ['#!/bin/sh\r\nexec node x\r\n', { ok: false, reason: expect.stringContaining('Windows line endings') }],
-    ['exec node x\r\n', { ok: true, remarks: [expect.stringMatching(/^client\.sh has Windows line endings, which/)] }],
+    ['exec node x\r\n', { ok: true, remarks: [expect.stringMatching(/^client\.sh has Windows line endings \(a/)] }],
     ['#!/bin/sh\nexec node x\n', { ok: true, remarks: [] }],
   ])('line ends of Windows in %j are told', (text, expected) => {
     writeFileSync(path.join(folder, 'client.sh'), text);

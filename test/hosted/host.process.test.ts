@@ -193,7 +193,7 @@ test.concurrent('a disk that outlives the run is warned of', async () => {
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /.+ keeps data from earlier runs, .*; use a relative path/,
+      /.+ keeps data between runs, .*; use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

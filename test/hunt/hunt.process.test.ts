@@ -83,7 +83,7 @@ describe('bad input gets one sentence', () => {
     [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
     [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
     [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
-    [['-w', 'echo'], 3, /no request succeeded, even without faults: try paxos-tui host --bin/],
+    [['-w', 'echo'], 3, /no request succeeded, even without faults: try "paxos-tui host --bin/],
   ] as const)('%j', async (words, code, sentence) => {
     const result = await hunt('paxos.mjs', ...words);
     expect(result.stderr).toMatch(sentence);

@@ -115,7 +115,7 @@ test('a proposed value is decided, or the program learns which one was', async (
   );
   await cluster.close();
   expect(await undecided).toMatchObject({ mayHaveHappened: true });
-  expect((await errorOf(connect())).message).toBe('you have no running cluster: start one with paxos-tui run2');
+  expect((await errorOf(connect())).message).toBe('you have no running cluster: start one with "paxos-tui run2"');
 });
 
 test('a submitted value is learned by all learners of a broadcast', async () => {
@@ -132,7 +132,7 @@ test('a submitted value is learned by all learners of a broadcast', async () => 
 });
 
 test.each([
-  [{ config: 'run3' }, 'run3: this cluster is not running; start it with paxos-tui run3'],
+  [{ config: 'run3' }, 'run3: this cluster is not running; start it with "paxos-tui run3"'],
   [{ config: 'none.txt' }, 'none.txt: there is no such preset or file'],
 ])('%o is refused', async (options, sentence) => {
   expect((await errorOf(connect(options))).message).toContain(sentence);

@@ -35,7 +35,7 @@ test('replicas execute it, and its recording can be checked without it', async (
   expect(without).toMatchObject({ code: 0, stdout: expect.stringMatching(/^unchecked executed-once/m) });
   const withCode = await run('check', recording, '--app', counter);
   expect(withCode).toMatchObject({ code: 0, stdout: expect.stringMatching(/^holds +executed-once/m) });
-  expect(withCode.stdout).toContain('with the same effects');
+  expect(withCode.stdout).toMatch(/this version reproduced \S+ steps of the recording/);
 });
 
 test('one that reads the clock is caught, in processes and on all cores', async () => {

@@ -178,14 +178,13 @@ describe('damage below the last batch', () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing =
-      `offset ${first}: batch 1 is damaged or missing, although ` + `an intact batch 2 is at offset ${first}`;
+    const missing = `offset ${first}: batch 1 is damaged or missing, although batch 2 at offset ${first} is intact`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
     const foreign =
-      `offset ${identity}: batch 0 is damaged or missing, although ` + `an intact batch 0 is at offset ${identity}`;
+      `offset ${identity}: batch 0 is damaged or missing, although ` + `batch 0 at offset ${identity} is intact`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 

@@ -95,7 +95,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'a word too many',
     config.replace('21001', '21001 con'),
     1,
-    ':2: expected a line such as localhost 10000, found "localhost 21001 con"',
+    ':2: expected a line such as "localhost 10000", found "localhost 21001 con"',
   ],
   [
     'ids from 1',
@@ -110,7 +110,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     1,
     ':2: give an id on every line or on none; line 1 has none',
   ],
-  ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as localhost 10000, found "localhost"'],
+  ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];
 
 describe('a mistake is told in one sentence with its line', () => {
@@ -130,8 +130,8 @@ describe('a mistake is told in one sentence with its line', () => {
     expect(await byHand(text, 1)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: expected localhost or 127.0.0.1 (for several hosts, add --key FILE; "paxos-tui key FILE" ' +
-        'makes that file), found "example.org"',
+        'config.txt:2: expected localhost or 127.0.0.1 (other hosts need --key FILE; create the file with ' +
+        '"paxos-tui key FILE"), found "example.org"',
     });
     const withKey = (hosts: string) =>
       written(hosts, (file) =>
@@ -155,7 +155,7 @@ describe('a mistake is told in one sentence with its line', () => {
   });
 
   test('nothing but remarks', async () => {
-    const refused = { ok: false, reason: 'config.txt: expected a line such as localhost 10000, found none' };
+    const refused = { ok: false, reason: 'config.txt: expected a line such as "localhost 10000", found none' };
     expect(await byHand('# none\n', null)).toEqual(refused);
     expect(await preset('# none\n')).toEqual(refused);
   });

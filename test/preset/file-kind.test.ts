@@ -36,17 +36,17 @@ const conf = ['clients', 'proposers', 'acceptors', 'learners']
   .join('');
 const libPaxosWords =
   'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for LibPaxos, another system; ' +
-  'paxos-tui needs a config.txt with a line such as localhost 8800 for each replica';
+  'paxos-tui needs a config.txt with a line such as "localhost 8800" for each replica';
 
 describe('given as a preset', () => {
   test.each([
-    ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with paxos-tui replay run.ndjson'],
+    ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     [
       'a long one.json',
       recording.padEnd(1024 * 1024 + 1, ' '),
-      /^a long one.json: this is a recording; open it with paxos-tui replay '.*a long one.json'$/,
+      /^a long one.json: this is a recording; open it with "paxos-tui replay '.*a long one.json'"$/,
     ],
-    ['mine.txt', scenario, /^mine.txt: this is a scenario; run paxos-tui scenario mine.txt, or step through it/],
+    ['mine.txt', scenario, /^mine.txt: this is a scenario; run "paxos-tui scenario mine.txt", or step through it/],
     ['paxos.conf', libPaxos, libPaxosWords],
     [
       'run.sh',
@@ -63,9 +63,9 @@ describe('given as a preset', () => {
     [
       'mine.py',
       'print(1)\n',
-      /^mine.py: this is a program, not a cluster; .*, try paxos-tui host --bin .*mine.py -w echo$/,
+      /^mine.py: this is a program, not a cluster; .*, try "paxos-tui host --bin .*mine.py -w echo"$/,
     ],
-    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* paxos-tui play$/],
+    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* "paxos-tui play"$/],
     ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system; /],
     ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another system/],
     [
@@ -90,9 +90,9 @@ test('a folder is told with the file in it that describes a cluster', async () =
   expect(await said()).toBe('own: is a folder, not a preset');
   await writeFile(path.join(own, 'hosts.txt'), '');
   await writeFile(path.join(own, 'run.sh'), '');
-  expect(await said()).toBe('own: is a folder; to start the cluster in it, run paxos-tui own/run.sh');
+  expect(await said()).toBe('own: is a folder; to start the cluster in it, run: paxos-tui own/run.sh');
   for (const role of ['acceptor', 'proposer', 'learner', 'client']) await writeFile(path.join(own, `${role}.sh`), '');
-  expect(await said()).toBe('own: is a folder of course programs; run them with paxos-tui host --course own');
+  expect(await said()).toBe('own: is a folder of course programs; run them with "paxos-tui host --course own"');
   await rm(own, { recursive: true });
 });
 
@@ -104,13 +104,13 @@ describe('given to nodes that are started by hand', () => {
       'paxos.conf',
       conf,
       config,
-      /^paxos.conf: this file lists multicast groups; to start an acceptor: paxos-tui course acceptor 1 /,
+      /^paxos.conf: this file lists multicast groups; to start an acceptor, run: paxos-tui course acceptor 1 /,
     ],
     [
       'config.txt',
       replicas,
       groups,
-      /^config.txt: this file lists the replicas of a log; to start the first: paxos-tui replica --id 0 --config /,
+      /^config.txt: this file lists the replicas of a log; to start one, run: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',
@@ -118,7 +118,7 @@ describe('given to nodes that are started by hand', () => {
       config,
       /^hosts.txt: this file lists the nodes of a whole cluster; .*: paxos-tui hosts.txt$/,
     ],
-    ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with paxos-tui replay run.ndjson'],
+    ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],
   ])('%s, case %#', async (name, text, read, reason) => {

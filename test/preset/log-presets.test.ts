@@ -101,7 +101,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'nodes of both kinds',
     { nodes: { replicas: 3, acceptors: 3 } },
-    'nodes: cannot mix replicas and acceptors: use either replicas, or proposers, acceptors and learners',
+    'nodes: cannot mix replicas and acceptors: a cluster has either replicas or separate roles',
   ],
   [
     'a log without replicas',
@@ -144,12 +144,12 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'lanes and load',
     { f: 1, clients: [{ lanes: [['a']], load: {} }] },
-    'clients[0]: a client can have lanes or load, but not both',
+    'clients[0]: a client can have "lanes" or "load", but not both',
   ],
   [
     'a pause of nothing',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: keys, times, pause can only be used with lanes',
+    'clients[0]: keys, times, pause can only be used with "lanes"',
   ],
   [
     'a lane of nothing',
@@ -169,12 +169,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations behind the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: expected end-session only once, at the end of a lane: nothing runs after a session ends',
+    'clients[0].lanes: expected end-session only once, at the end of a lane: ' +
+      'a client cannot send operations after it ends its session',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: expected end-session only once, at the end of a lane: nothing runs after a session ends',
+    'clients[0].lanes: expected end-session only once, at the end of a lane: ' +
+      'a client cannot send operations after it ends its session',
   ],
   [
     'too many operations',

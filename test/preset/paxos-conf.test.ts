@@ -79,18 +79,18 @@ const line = (lineNumber: number, change: (line: string) => string): string =>
 
 describe('a file that cannot be used is refused with its place', () => {
   test.each([
-    ['', null, 'expected a line such as clients 239.0.0.1 5000, found none'],
-    [line(3, () => ''), null, 'expected a line such as acceptors 239.0.0.1 7000, found none'],
+    ['', null, 'expected a line such as "clients 239.0.0.1 5000", found none'],
+    [line(3, () => ''), null, 'expected a line such as "acceptors 239.0.0.1 7000", found none'],
     [
       line(3, (text) => text.replace('acceptors', 'aceptors')),
       null,
-      'expected a line such as acceptors 239.0.0.1 7000, found none; line 3: "aceptors" is not a known key, ' +
+      'expected a line such as "acceptors 239.0.0.1 7000", found none; line 3: "aceptors" is not a known key, ' +
         'so the line is ignored; did you mean acceptors?',
     ],
     [
       conf.replace(/clients.*\n/, '').replaceAll(/ +239/g, '=239'),
       null,
-      'the line for clients is missing (an older edition of the course ' + 'had none): add clients 239.0.0.1 8001',
+      'the line for clients is missing (an older edition of the course ' + 'had none): add "clients 239.0.0.1 8001"',
     ],
     [`${conf}clients 239.0.0.1 5001`, 5, 'clients is already set in line 1'],
     [`timeout 1\ntimeout 2\n${conf}`, 2, 'timeout is already set in line 1'],
@@ -114,12 +114,12 @@ describe('a file that cannot be used is refused with its place', () => {
     [
       line(1, () => 'clients 239.0.0.1'),
       1,
-      'expected a line such as clients 239.0.0.1 5000, found "clients 239.0.0.1"',
+      'expected a line such as "clients 239.0.0.1 5000", found "clients 239.0.0.1"',
     ],
     [
       line(4, () => 'learners 239.0.0.1 8000 3'),
       4,
-      'expected a line such as learners 239.0.0.1 8000, found "learners 239.0.0.1 8000 3"',
+      'expected a line such as "learners 239.0.0.1 8000", found "learners 239.0.0.1 8000 3"',
     ],
     [line(4, () => 'learners 239.0.0.1 5000'), 4, 'learners and clients have the same group and port'],
     [`${conf}timeout soon`, 5, 'expected a number of seconds, such as 0.1, found "soon"'],

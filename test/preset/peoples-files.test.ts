@@ -203,31 +203,31 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a client as a node',
     'clidriver.py 3 210 0',
     'condriver.py 3',
-    ':16: expected clidriver.py for process 3, since its hosts.txt entry (line 11) ends in cli',
+    ':16: expected clidriver.py for process 3, since its hosts.txt entry (line 11) ends in "cli"',
   ],
   [
     'a node as a client',
     'condriver.py 2',
     'clidriver.py 2 7 0',
-    ':15: expected condriver.py for process 2, since its hosts.txt entry (line 10) ends in con',
+    ':15: expected condriver.py for process 2, since its hosts.txt entry (line 10) ends in "con"',
   ],
   [
     'a bad line of hosts',
     'localhost 10001 con',
     'localhost con',
-    ':9: expected a line such as localhost 10000 con or localhost 10003 cli, found "localhost con"',
+    ':9: expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "localhost con"',
   ],
   [
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but 3 lines end in con',
+    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but 3 lines end in "con"',
   ],
   [
     'a file begun anew too late',
     'LEARNERS 1" >>',
     'LEARNERS 1" >',
-    ':8: expected a line such as PROPOSERS 3, found "localhost 10000 con"',
+    ':8: expected a line such as "PROPOSERS 3", found "localhost 10000 con"',
   ],
 ];
 
@@ -239,7 +239,8 @@ describe('a run script that does not hold together is refused with its line', ()
   });
 
   test('no hosts at all', async () => {
-    const reason = 'run.sh: expected lines such as echo "PROPOSERS 1" > hosts.txt, found none';
+    const reason =
+      'run.sh: no line of the script writes hosts.txt; expected lines such as: echo "PROPOSERS 1" > hosts.txt';
     expect(await load('run.sh', launches)).toEqual({ ok: false, reason });
     expect(await load('run.sh', '')).toEqual({ ok: false, reason: 'run.sh: is empty' });
   });
@@ -282,30 +283,35 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'another kind',
     '10003 cli',
     '10003 srv',
-    ':7: expected a line such as localhost 10000 con or localhost 10003 cli, found "localhost 10003 srv"',
+    ':7: expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "localhost 10003 srv"',
   ],
-  ['a node after a client', '10000 con', '10000 cli', ':5: node lines (con) must come before client lines (cli)'],
+  [
+    'a node after a client',
+    '10000 con',
+    '10000 cli',
+    ':5: node lines (ending in "con") must come before client lines (ending in "cli")',
+  ],
   [
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 2 lines end in con',
+    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 2 lines end in "con"',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 4 lines end in con',
+    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 4 lines end in "con"',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
-  ['a count twice', 'ACCEPTORS 1', 'PROPOSERS 1', ':2: expected a line such as ACCEPTORS 3, found "PROPOSERS 1"'],
+  ['a count twice', 'ACCEPTORS 1', 'PROPOSERS 1', ':2: expected a line such as "ACCEPTORS 3", found "PROPOSERS 1"'],
   [
     'a count that is no number',
     'LEARNERS 1',
     'LEARNERS one',
-    ':3: expected a line such as LEARNERS 3, found "LEARNERS one"',
+    ':3: expected a line such as "LEARNERS 3", found "LEARNERS one"',
   ],
-  ['a negative count', 'LEARNERS 1', 'LEARNERS -1', ':3: expected a line such as LEARNERS 3, found "LEARNERS -1"'],
+  ['a negative count', 'LEARNERS 1', 'LEARNERS -1', ':3: expected a line such as "LEARNERS 3", found "LEARNERS -1"'],
 ];
 
 describe('a hosts file that does not hold together is refused with its line', () => {
@@ -318,9 +324,10 @@ describe('a hosts file that does not hold together is refused with its line', ()
   test('several mistakes are told at once', async () => {
     const text = hosts.replace('ACCEPTORS 1', 'ACCEPTORS one').replace('10001', 'port').replace('cli', 'client');
     const lines = [
-      'hosts.txt:2: expected a line such as ACCEPTORS 3, found "ACCEPTORS one"',
+      'hosts.txt:2: expected a line such as "ACCEPTORS 3", found "ACCEPTORS one"',
       'hosts.txt:5: expected a port from 1 to 65535, found "port"',
-      'hosts.txt:7: expected a line such as localhost 10000 con or localhost 10003 cli, found "localhost 10003 client"',
+      'hosts.txt:7: expected a line such as "localhost 10000 con" or "localhost 10003 cli", ' +
+        'found "localhost 10003 client"',
     ];
     expect(await load('hosts.txt', text)).toEqual({ ok: false, reason: lines.join('\n') });
   });

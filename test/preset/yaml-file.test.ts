@@ -147,7 +147,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'learner: 1',
     '3: nodes.learner: unknown key; did you mean learners?',
   ],
-  ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: wipe can only be used with restart'],
+  ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: "wipe" can only be used with "restart"'],
   ['not true nor false', 'wipe: true', 'wipe: maybe', '14: faults[0].wipe: expected true or false, found "maybe"'],
   [
     'an outcome of its own',
@@ -250,10 +250,10 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
 describe('a name that is neither preset nor file', () => {
   test.each([
     ['rnu2', 'there is no preset named rnu2; did you mean run2?'],
-    ['nonsense', 'there is no preset named nonsense; paxos-tui presets lists them'],
+    ['nonsense', 'there is no preset named nonsense; run "paxos-tui presets" for a list'],
     ['./mine.yaml', './mine.yaml: there is no such file'],
     ['mine.yaml', 'mine.yaml: there is no such file'],
-    ['presets', 'presets: is a folder; to start the cluster in it, run paxos-tui presets/bank.yaml'],
+    ['presets', 'presets: is a folder; to start the cluster in it, run: paxos-tui presets/bank.yaml'],
     ['/dev/null', '/dev/null: is not a file'],
     ['../no-presets-here', '../no-presets-here: there is no such file'],
   ])('%s', async (name, reason) => {

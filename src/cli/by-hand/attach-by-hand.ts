@@ -143,7 +143,7 @@ async function loadCluster(byHand: AttachStandaloneOptions, options: RunOptions)
   const text = await readSmallFile(config);
   if (text.ok && isPaxosConf(text.text)) {
     if (keyFile !== undefined) {
-      const reason = `--key ${keyFile}: the nodes of ${config} use multicast, which has no key; leave out --key`;
+      const reason = `--key ${keyFile}: the nodes of ${config} use multicast, which needs no key; leave out --key`;
       return { ok: false, reason };
     }
     const loaded = await loadPaxosConf(config, { acceptorsMax: acceptors, interface: null, timeToLive: null });
@@ -166,7 +166,7 @@ async function loadCluster(byHand: AttachStandaloneOptions, options: RunOptions)
   if (hosts === null) return { ok: true, ...found };
   if (read === null) {
     printNotice(
-      `${config} names several hosts: the dashboard shows only nodes on this host; add --key FILE to show all nodes`,
+      `${config} lists several hosts, but only the nodes on this host are shown; add --key FILE to see them all`,
     );
     return { ok: true, ...found };
   }

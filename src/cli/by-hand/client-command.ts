@@ -10,7 +10,7 @@ const helpText = `
 The config file has one "host port" line per replica. Start the replicas with
 "paxos-tui replica" and the same file. The client sends what you type to the
 leader, and resends it if no answer comes. Each command is executed only once.
-Tab completes, arrow keys recall earlier lines, ctrl-d quits.
+Press Tab to complete a word, the arrow keys for earlier lines, ctrl-d to quit.
 
 Without a terminal, each input line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
@@ -46,17 +46,17 @@ export function addClientCommand(
 ): void {
   program
     .command('client')
-    .description('send requests, typed here or read from a pipe, to replicas that were started by hand')
+    .description('send requests from the keyboard or a pipe to replicas that were started by hand')
     .option('--config <file>', 'file with a line "host port" for each replica')
     .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
     .option(
       '--f <number>',
-      'number f of failures that the cluster tolerates; the file has 2f+1 lines',
+      'number of failures to tolerate; the config file must list 2f+1 replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--id <number>',
-      'in a chat: your client number; with 3, your messages begin with "client 3: "',
+      'in a chat: your client number; --id 3 puts "client 3: " before your messages',
       wholeNumberParser(0, 999_999),
     )
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)

@@ -107,7 +107,7 @@ function greetingLines(client: StandaloneClient): readonly string[] {
   const { app, configFile } = client;
   return [
     `${app}, on ${replicaAddressesText(client)} (${printable(configFile)})`,
-    'Tab completes, arrow keys recall earlier lines, /help lists the commands, ctrl-d quits.',
+    'Type /help for the commands. Press Tab to complete, Up for history, ctrl-d to quit.',
   ];
 }
 
@@ -150,7 +150,7 @@ async function waitForLastAnswers(
   const { requestLog, timeoutMs } = client;
   if (requestLog.pendingRequests.size === 0) return clientExitCodes.answered;
   const many = formatQuantity(requestLog.pendingRequests.size, 'request');
-  process.stdout.write(`waiting for the answer to ${many}; ctrl-c exits at once\n`);
+  process.stdout.write(`waiting for the answer to ${many}; press ctrl-c to exit now\n`);
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<number>((resolve) => {
     if (timeoutMs !== null) timer = setTimeout(() => resolve(clientExitCodes.notInTime), timeoutMs);

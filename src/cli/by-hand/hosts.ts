@@ -54,7 +54,7 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const odd = hosts.find((host) => isIpAddress(host) || host.includes('.'));
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
     return (
-      'Compose uses service names as hosts: expected a different name for each ' +
+      'in Compose, each host is a service name: expected a different name for each ' +
       `replica, such as r0, found "${odd ?? hosts[0]}"`
     );
   },

@@ -13,7 +13,8 @@ own terminal. Then start a client:
   paxos-tui client --config config.txt
 
 If you kill a replica, start it again with the same command: it reads its
-promises from its disk. Its chat log is learner0.txt in the folder of --log-dir.
+promises from its disk. Replica N writes its chat log to learnerN.txt in the
+--log-dir folder.
 
 With several hosts, give each host an address that all other hosts can reach.
 All replicas and clients need the same key file:
@@ -44,7 +45,7 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
     .option('--config <file>', 'file with a line "host port" for each replica')
     .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
-    .option('--f <n>', 'number f of failures that the cluster tolerates; the file has 2f+1 lines', parseCount)
+    .option('--f <n>', 'number of failures to tolerate; the config file must list 2f+1 replicas', parseCount)
     .option('--log-dir <folder>', 'folder for the chat log (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
@@ -81,7 +82,7 @@ export function addHostsCommands(
     });
   program
     .command('hosts')
-    .description('print what ssh, Compose or Kubernetes needs to start each replica on its host')
+    .description('print an ssh script, or a Compose or Kubernetes file, that starts all replicas')
     .argument('<file>', 'file with a line "host port" for each replica')
     .addOption(new Option('--print <tool>', 'the tool').choices(['ssh', 'compose', 'kubernetes']).makeOptionMandatory())
     .option('--key <file>', 'key file of the cluster')

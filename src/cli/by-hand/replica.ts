@@ -63,10 +63,8 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
     return exitWithUsageError(startFailureText(error, folders, id));
   }
   const where =
-    folders.diskFolder === null
-      ? 'only in memory, so its data is lost when the replica exits'
-      : `in ${folders.diskFolder}`;
-  printer.startPrinting(`replica ${id} of ${last + 1} listens on ${node.listenAddress}; its disk is ${where}`);
+    folders.diskFolder === null ? 'only in memory, and is lost when the replica exits' : `in ${folders.diskFolder}`;
+  printer.startPrinting(`replica ${id} of ${last + 1} listens on ${node.listenAddress}; its data is ${where}`);
   const forgetLocalApp = recordRunningApp(
     { ports: loaded.cluster.ports, hosts: loaded.cluster.multiHostSettings?.hosts },
     app,
@@ -173,7 +171,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       );
     }
     case 'other version':
-      return `${message}; start the version of paxos-tui that wrote it, or a later one`;
+      return `${message}; use the version of paxos-tui that wrote the disk, or a later one`;
     case 'other cluster':
       return `${message}, which was started with a different config file or app; ${elsewhere}`;
     case 'other node':
@@ -248,7 +246,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'ignored':
         if (effect.reason === differentLogReason) {
           return [
-            `replica ${effect.from} has ${differentLogReason}: to let it join this run, stop it and empty its folder`,
+            `replica ${effect.from} has ${differentLogReason}: stop that replica and empty its folder to let it join`,
           ];
         }
         return effect.from === self ? [effect.reason] : [];

@@ -27,9 +27,9 @@ export type CheckCourseOptions = {
 export async function checkCourse(options: CheckCourseOptions, isJson: boolean): Promise<number> {
   const { course, proposed, acceptors = { running: 3, max: 3 } } = options;
   if (course === undefined)
-    return exitWithUsageError("--proposed and --acceptors need --course with the learners' files");
+    return exitWithUsageError("--proposed and --acceptors need the learners' files too: add --course learn1 learn2");
   if (proposed === undefined)
-    return exitWithUsageError("--course needs the clients' files as well: --proposed prop1 prop2");
+    return exitWithUsageError("--course needs the clients' files too: add --proposed prop1 prop2");
   const duplicate = findDuplicate(course) ?? findDuplicate(proposed);
   if (duplicate !== null)
     return exitWithUsageError(`${duplicate}: given twice; expected one file for each client or learner`);

@@ -48,7 +48,7 @@ async function folderProblem(folder: string): Promise<string | null> {
   }
   const [first] = names;
   if (first === undefined || (await isCourseKit(folder))) return null;
-  return `the folder contains ${first}; choose an empty folder or one with an earlier kit`;
+  return `the folder contains ${first}; choose an empty folder, or an existing kit to overwrite`;
 }
 
 async function isCourseKit(folder: string): Promise<boolean> {

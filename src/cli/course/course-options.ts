@@ -101,7 +101,7 @@ const courseFlags = {
   run: {
     environmentVariable: 'PAXOS_RUN',
     placeholder: 'NAME',
-    about: 'name of the run, the same for all its processes (default: from the groups in CONFIG)',
+    about: 'name of the run; all processes must use the same (default: derived from the groups in CONFIG)',
     expected: 'a name of up to 100 characters',
     isValid: (text) => text.length > 0 && text.length <= 100,
   },
@@ -176,9 +176,9 @@ function buildCourseOptions(
   const acceptorsMax = Number(given.get('acceptors') ?? 3);
   if (role === 'acceptor' && Number(id) > acceptorsMax) {
     const advice = `start every process with --acceptors ${id} or more`;
-    return { ok: false, reason: `there are only ${acceptorsMax} acceptors, so no acceptor ${id}; ${advice}` };
+    return { ok: false, reason: `there is no acceptor ${id}, since the cluster has only ${acceptorsMax}; ${advice}` };
   }
-  if (role !== 'learner' && given.has('out')) return { ok: false, reason: '--out is for learners' };
+  if (role !== 'learner' && given.has('out')) return { ok: false, reason: '--out works only for learners' };
   const ttl = given.get('ttl');
   const seed = given.get('seed');
   const level = given.get('log-level')?.toLowerCase();
@@ -213,8 +213,8 @@ export function courseHelp(role: CourseRole | null): string {
 
 const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   all: `One process of an atomic broadcast. Roles: ${courseRoles.join(', ')}.`,
-  client: 'Submits each line of standard input as a value. Runs until SIGTERM, also after the input ends.',
-  proposer: 'Leads, or takes over if the leader fails. Runs until SIGTERM.',
-  acceptor: 'Promises and accepts. Keeps nothing on disk, so its votes no longer count after a restart.',
-  learner: 'Prints the learned values, one a line, in the same order as all learners.',
+  client: 'Submits each line of standard input as a value. Runs until SIGTERM, even after the input ends.',
+  proposer: 'Acts as the leader, or takes over if the leader fails. Runs until SIGTERM.',
+  acceptor: 'Votes on proposals. Keeps nothing on disk, so its votes no longer count after a restart.',
+  learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -125,7 +125,7 @@ export function createValueFeed(options: {
 function inputWarnings([first = '']: readonly string[]): readonly string[] {
   return [
     ...(first.startsWith('\u00ef\u00bb\u00bf')
-      ? ['the input begins with a byte-order mark, which becomes a part of the first value']
+      ? ['the input begins with a byte-order mark, which becomes part of the first value']
       : []),
     ...(first.endsWith('\r') ? ['the input has Windows line endings, so each value ends in \\r'] : []),
   ];
@@ -247,11 +247,11 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
     logRecord(record) {
       if (record.kind === 'refused') {
         const why = datagramRefusalWords(record) + (refusalHints[record.reason] ?? '');
-        once(`ignoring datagrams on this group that belong to another run: ${why}`);
+        once(`ignoring datagrams from another run on this multicast group: ${why}`);
       }
       if (record.kind !== 'step') return;
       const text = unanswered(record);
-      if (text !== null) once(`${text}: are enough of them running, and all with the same version of paxos-tui?`);
+      if (text !== null) once(`${text}; check that enough of them are running, with the same version of paxos-tui`);
       for (const effect of record.effects) {
         if (effect.type === 'ignored') once(printable(`ignores a message of ${label(effect.from)}: ${effect.reason}`));
       }

@@ -148,7 +148,7 @@ function findDifference(
   const line = ours?.findIndex((text, index) => text !== theirs?.[index]) ?? 0;
   return {
     line: line + 1,
-    description: `the line is ${quoteLine(theirs?.[line])}, but this run learned ${quoteLine(ours?.[line])}`,
+    description: `the file has ${quoteLine(theirs?.[line])}, but this run learned ${quoteLine(ours?.[line])}`,
   };
 }
 

@@ -123,7 +123,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       group: '',
       name: '',
       title: 'Five friends, and you deliver every message',
-      teaches: [playByHandText, 'ctrl-s saves your game as a scenario.'],
+      teaches: [playByHandText, 'Press ctrl-s to save your game as a scenario.'],
       target: { type: 'play', scenario: null },
     },
     ...challengeTitles.map(({ name, title }) => ({
@@ -131,7 +131,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       group: '',
       name: '',
       title,
-      teaches: ['A challenge with three friends and no hints.', 'ctrl-s saves your solution.'],
+      teaches: ['A challenge with three friends and no hints.', 'Press ctrl-s to save your solution.'],
       target: { type: 'step', name } as const,
     })),
   ];
@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Enter shows this rule step by step, and then what goes wrong without it.'],
+      teaches: [answer, 'Press Enter to see this rule step by step, and then what goes wrong without it.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) =>

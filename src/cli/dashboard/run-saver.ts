@@ -144,7 +144,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const commands = commandsFromTrace(records, configuration, wholeTrace);
   const script = withRemainingNodes({ quirks, log: null, hasElection: true, commands }, configuration);
   try {
-    const text = scenarioText(script, [`What happened in ${preset.name}, seed ${preset.seed}.`], createMachine);
+    const text = scenarioText(script, [`A run of ${preset.name}, seed ${preset.seed}.`], createMachine);
     return { text, note: formatQuantity(script.commands.length, 'command') };
   } catch {
     // Real processes may fire their timers in an order that a scenario cannot repeat.

@@ -22,10 +22,10 @@ on an isolated network. Tests:
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leading proposer is killed while clients submit values
 
-FAILED: values were not learned in time. WRONG: safety was violated; for
-example, learners disagree on the order, or a value was learned twice or without
-a quorum. "too busy": there is no verdict, because other software kept this
-machine busy each time the test failed.
+FAILED means that values were not learned in time. WRONG means that safety was
+violated; for example, learners disagree on the order, or a value was learned
+twice or without a quorum. "too busy" means that there is no verdict, because
+other software kept this machine busy each time the test failed.
 
 With -w or --bin, a submission is one program that is started once per node,
 as with "paxos-tui host". Its tests inject one kind of fault each:
@@ -61,9 +61,11 @@ export function addGradeCommand(
   program
     .command('grade')
     .description('test submissions one after the other, and print a table of the results')
-    .argument('[submissions...]', 'submission folders; with -w: programs')
+    .argument('[submissions...]', 'the folders to grade, or with -w the programs')
     .addOption(
-      new Option('-w, --workload <name>', 'the workload, if each submission is one program').choices(hostedWorkloads),
+      new Option('-w, --workload <name>', 'workload to test with, if each submission is a single program').choices(
+        hostedWorkloads,
+      ),
     )
     .option('--bin <file>', 'the name of the program in each folder')
     .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)

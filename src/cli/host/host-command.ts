@@ -97,7 +97,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'distribution of the delay; uniform is from 0 to twice --latency, exponential is mostly short',
+        'how delays vary: "uniform" from 0 to twice --latency; "exponential" gives mostly short delays',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -111,9 +111,16 @@ export function addHostCommand(
         .argParser(parseNemesis)
         .default([], 'none'),
     )
-    .option('--nemesis-interval <seconds>', 'average length of a fault, and of the break after it', parseSeconds, 10)
+    .option(
+      '--nemesis-interval <seconds>',
+      'average duration of each fault, and of the time between faults',
+      parseSeconds,
+      10,
+    )
     .addOption(
-      new Option('--topology <name>', 'broadcast: which nodes are neighbours').choices(topologyNames).default('grid'),
+      new Option('--topology <name>', 'with -w broadcast: which nodes are neighbours')
+        .choices(topologyNames)
+        .default('grid'),
     )
     .option(
       '--availability <share>',
@@ -121,26 +128,31 @@ export function addHostCommand(
       parseAvailability,
     )
     .addOption(createConsistencyOption())
-    .option('--key-count <n>', 'kafka, txn-*: keys in use at a time', parseCount, defaultWorkloadSizes.keyCount)
+    .option(
+      '--key-count <n>',
+      'with -w kafka or txn-*: number of keys in use at a time',
+      parseCount,
+      defaultWorkloadSizes.keyCount,
+    )
     .option(
       '--max-txn-length <n>',
-      'txn-*: maximum number of operations in a transaction',
+      'with -w txn-*: maximum number of operations in a transaction',
       parseCount,
       defaultWorkloadSizes.operationsPerTransactionMax,
     )
     .option(
       '--max-writes-per-key <n>',
-      'txn-*: number of writes to a key before a new key replaces it',
+      'with -w txn-*: number of writes to a key before a new key replaces it',
       parseCount,
       defaultWorkloadSizes.writesPerKeyMax,
     )
-    .option('--log-stderr', 'with --headless: print what the nodes log, as --log-level info does')
-    .option('--log-net-send', 'with --headless: print all messages, too, as --log-level debug does')
+    .option('--log-stderr', 'with --headless: print the logs of the nodes (like --log-level info)')
+    .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
     .option('--test-count <n>', 'ignored: this command always runs one test')
     .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
-    .option('--course <folder>', 'run the programs of the course in this folder, instead of --bin')
+    .option('--course <folder>', 'run the atomic broadcast programs in this folder, instead of --bin')
     .option('--config <file>', "with --course: the programs' paxos.conf (default: the one in the folder or next to it)")
     .option(
       '--values <n>',
@@ -149,11 +161,16 @@ export function addHostCommand(
       100,
     )
     .addOption(
-      new Option('--acceptors <n>', 'with --course: how many of 3 acceptors run; 2/5 means 2 of 5')
+      new Option('--acceptors <n>', 'with --course: how many of the 3 acceptors to start; write 2/5 for 2 of 5')
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )
-    .option('--settle <seconds>', 'with --course: how long after the proposers the clients start', parseSeconds, 2)
+    .option(
+      '--settle <seconds>',
+      'with --course: delay between starting the proposers and the clients',
+      parseSeconds,
+      2,
+    )
     .option('--may-leave', "with --course: use this machine's network if an isolated network cannot be created")
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {

@@ -68,7 +68,7 @@ export async function runHostedNode({ disk, script }: HostedNodeOptions): Promis
         return exitWithUsageError(error.message);
       }
       if (replica === null)
-        return exitWithUsageError('init must have "node_id" and "node_ids", with this node among them');
+        return exitWithUsageError('the init message needs "node_id", and a list "node_ids" that contains this id');
       sendReply(message, { type: 'init_ok' });
     }
   }
@@ -251,7 +251,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `${disk} keeps data from earlier runs, which a checker reports as values that nobody wrote; use a relative path`,
+      `${disk} keeps data between runs, so a checker would see values that nobody wrote; use a relative path`,
     );
   }
   return exitCodes.success;

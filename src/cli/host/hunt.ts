@@ -82,13 +82,13 @@ async function search(
     return exitCodes.notInTime;
   }
   if (habits.fulfilledRequests === 0) {
-    printNotice(`no request succeeded, even without faults: try paxos-tui host ${programWords(own)} first`);
+    printNotice(`no request succeeded, even without faults: try "paxos-tui host ${programWords(own)}" first`);
     return exitCodes.notInTime;
   }
   if (!habits.isRepeatable) {
     printNotice(
       'the program is not deterministic (it may use timers or random numbers): ' +
-        'failures still count, but it may take several attempts to reproduce one',
+        'any violation found is real, but may take several attempts to reproduce',
     );
   }
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
@@ -135,7 +135,7 @@ async function search(
   } catch (error) {
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
-  printNotice(`schedule saved to ${file}; repeat it: ${command}`);
+  printNotice(`schedule saved to ${file}; to repeat it, run: ${command}`);
   return keepRecording(shortest, options, exitCodes.propertyViolated);
 }
 

@@ -67,7 +67,7 @@ async function showCluster(cluster: HostedCluster, options: RunOptions, installa
 }
 
 const violationNotice = (path: string): string =>
-  `a property was violated: see the recording with paxos-tui replay ${shellQuoted([path])}`;
+  `a property was violated; to see the recording, run: paxos-tui replay ${shellQuoted([path])}`;
 
 async function judgeCluster(
   cluster: HostedCluster,

@@ -28,7 +28,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
       const number = /^\d+$/.test(typed) ? Number(typed) : null;
       const rule = withoutRule === undefined ? 0 : withoutRule === true ? 1 : Number(withoutRule);
       if (withoutRule !== undefined && (number === null || !(rule >= 1))) {
-        setExitCode(exitWithUsageError('--without-rule needs the number of a question, as in: ask 2 --without-rule'));
+        setExitCode(exitWithUsageError('--without-rule needs the number of a question, as in "ask 2 --without-rule"'));
       } else if (isHeadless(options)) {
         const { printAnswers } = await import('./ask.js');
         setExitCode(await printAnswers(typed, options, installation));

@@ -20,7 +20,7 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => topic))]);
     return exitWithUsageError(
-      `no question matches: ${typed}\nthe topics are ${topics}; paxos-tui ask lists all questions`,
+      `no question matches: ${typed}\nthe topics are ${topics}; run "paxos-tui ask" to list all questions`,
     );
   }
   if (!fits) printNotice(`no question matches exactly: ${typed}\nthe closest questions are:`);

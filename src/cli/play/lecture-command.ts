@@ -39,7 +39,7 @@ export function addLectureCommand(
   program
     .command('lecture')
     .description('play a lecture step by step, or write its figures and web pages')
-    .argument('<lecture>', 'duel, leader, disk, or a file')
+    .argument('<lecture>', 'a built-in lecture (duel, leader or disk), or a file')
     .option('--figures <folder>', 'write a 16:9 SVG figure for each step')
     .option('--handout <folder>', 'write web pages for students')
     .addHelpText('after', helpText)

@@ -108,7 +108,8 @@ export async function openQuestion(
 ): Promise<OpenTargetResult> {
   const questions = await readQuestions(installation);
   const question = questions[number - 1];
-  if (question === undefined) return { ok: false, reason: `there is no question ${number}; paxos-tui ask lists them` };
+  if (question === undefined)
+    return { ok: false, reason: `there is no question ${number}; run "paxos-tui ask" for a list` };
   const { answer, rules } = question;
   const rule = rules[Math.max(0, withoutRule - 1)];
   if (rule === undefined)

@@ -12,8 +12,8 @@ Also for this command:
 
 Five friends choose a film, and you are the network. Select a message and press
 Enter to deliver it. Other keys drop or duplicate it, let a timer fire, propose,
-crash and restart a friend, or undo. Each step is explained. ctrl-s saves your
-game as a scenario.
+crash and restart a friend, or undo. Each step is explained. Press ctrl-s to
+save your game as a scenario.
 
 Examples:
   paxos-tui play                 five friends, free play
@@ -41,7 +41,7 @@ export function addPlayCommand(
   program
     .command('play')
     .description('play Paxos by hand: you deliver, drop and duplicate every message')
-    .argument('[scenario]', 'case-1, case-2, case-3, another scenario by name, or a file')
+    .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (default without a terminal)')
     .addOption(new Option('--as <format>', 'write a web page to play in a browser').choices(['html']))
     .option('--out <file>', 'with --as: write the page to this file')

@@ -38,7 +38,7 @@ export async function playByHand(
   if (options.out !== undefined && options.as === undefined) return exitWithUsageError('--out needs --as html');
   if (name === null && prints && options.as === undefined) {
     const why = options.print === true ? '--print needs a scenario' : 'free play needs a terminal';
-    return exitWithUsageError(`${why}; try paxos-tui play case-1 --print`);
+    return exitWithUsageError(`${why}; try "paxos-tui play case-1 --print"`);
   }
   const source =
     name === null ? createFreePlayScript(options) : await loadScenarioScript(name, installation.scenariosFolder);

@@ -24,12 +24,12 @@ export function addTourCommand(
   program
     .command('tour')
     .description('learn Paxos in ten minutes, with small tasks')
-    .argument('[step]', 'where to start: a number or a name')
+    .argument('[step]', 'number or name of the step to start with')
     .addHelpText('after', helpText)
     .action(async (name: string | undefined) => {
       const options = program.opts<RunOptions>();
       if (isHeadless(options)) {
-        setExitCode(exitWithUsageError('the tour needs a terminal; without one, try paxos-tui play case-1 --print'));
+        setExitCode(exitWithUsageError('the tour needs a terminal; without one, try "paxos-tui play case-1 --print"'));
         return;
       }
       const { showTarget } = await import('../dashboard/dashboard.js');

@@ -27,7 +27,7 @@ export function listGallery(options: RunOptions): number {
   printLines([
     ...lines,
     '',
-    `${formatQuantity(allBrokenVersions.length, 'broken version')}; paxos-tui gallery NAME shows one`,
+    `${formatQuantity(allBrokenVersions.length, 'broken version')}; run "paxos-tui gallery NAME" to see one`,
   ]);
   return exitCodes.success;
 }

@@ -79,8 +79,9 @@ To select a message in flight, give FROM->TO and the first words of the message;
 Other commands are drop, duplicate, inject, timer, crash, restart, pause,
 resume, hold-disk, sync, state, in-flight, timers, open-decree, election, and
 verdict, which checks the whole run. A cluster with quirk=NAME is broken on
-purpose, see paxos-tui gallery. An answer that differs from the file is printed
-with its line number; --write updates such answers and adds missing ones.
+purpose (see "paxos-tui gallery"). An answer that differs from the file is
+printed with its line number; --write updates such answers and adds missing
+ones.
 
 For a replicated log, \`lead\` elects a leader in one command, and \`quietly\`
 shortens an answer:
@@ -113,15 +114,15 @@ type SetExitCode = (code: number) => void;
 export function addSimCommand(program: Command, installation: Installation, setExitCode: SetExitCode): void {
   program
     .command('sim')
-    .description('simulate a preset: one seed message by message, or many seeds on all cores')
-    .argument('[preset]', "a preset's name or file, as for a live run; or a .js file with your own protocol")
+    .description('simulate a preset: show each message of one run, or test many seeds on all cores')
+    .argument('[preset]', "a preset's name or file, or a .js file with your own protocol")
     .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
     .option('--swarm', "with --seed: replace the preset's faults with random faults, as --seeds always does")
-    .option('--strokes', 'random walk without a clock, for a log or a broadcast: several nodes may lead at once')
+    .option('--strokes', 'take random steps without a clock, so several nodes may lead at once (logs and broadcasts)')
     .option('--small', 'use only a few members, commands and slots of a log, so that rare cases happen sooner')
-    .option('--shrink', 'reduce a seed that violates a property to a scenario with as few commands as possible')
+    .option('--shrink', 'if the run violates a property, reduce it to a scenario with as few commands as possible')
     .option('--out <file>', 'with --shrink: write the scenario to this file')
-    .option('--quirk <name>', 'run a broken version of Paxos, see `paxos-tui gallery`; may be repeated', appendValue)
+    .option('--quirk <name>', 'run a broken version of Paxos (see "paxos-tui gallery"); may be repeated', appendValue)
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
@@ -129,9 +130,9 @@ export function addSimCommand(program: Command, installation: Installation, setE
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
-    .option('--shard <k/n>', 'with --seeds: run the k-th of n parts, to share the seeds among n machines', parseShard)
+    .option('--shard <k/n>', 'with --seeds: split the seeds into n parts, one per machine, and run part k', parseShard)
     .option('--report <file>', 'with --seeds: save the results to this file; rerun the command to resume')
-    .option('--merge <files...>', 'add up the results in the --report files of several machines')
+    .option('--merge <files...>', 'combine the --report files of several machines')
     .addHelpText('after', simHelpText)
     .action(async (preset: string | undefined, own: SimOptions) => {
       const { runSimCommand } = await import('./sim.js');
@@ -146,10 +147,10 @@ export function addScenarioCommand(
 ): void {
   program
     .command('scenario')
-    .description('replay scenarios, each of which shows a rule of the protocol; without a name, list them')
+    .description('replay scenarios that show the rules of the protocol; list them if no name is given')
     .argument('[name...]', 'names of scenarios, or files of your own')
-    .option('--write', 'write the answers into the file')
-    .option('--quiet', 'print only the answers that differ')
+    .option('--write', "write the cluster's answer to each command into the file")
+    .option('--quiet', 'print only the answers that differ from the file')
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
       if (names.length === 0) {
@@ -208,7 +209,7 @@ export function addGalleryCommand(
   program
     .command('gallery')
     .description('show broken versions of Paxos, each with a run that violates safety')
-    .argument('[quirk]', 'name of a broken version; without it, list them')
+    .argument('[quirk]', 'name of a broken version (default: list all of them)')
     .addHelpText('after', galleryHelpText)
     .action(async (name: string | undefined) => {
       const { listGallery, showBrokenVersion } = await import('./gallery.js');
@@ -269,11 +270,15 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .option('--log', 'explore replicas of a log instead of single decrees')
     .option(
       '--acceptors <n>',
-      'acceptors (default: 3), or replicas of a log (default: 5)',
+      'number of acceptors (default: 3), or of replicas with --log (default: 5)',
       wholeNumberParser(1, acceptors),
     )
-    .option('--proposers <n>', 'proposers, each with its own value', wholeNumberParser(1, proposers), 2)
-    .option('--learners <n>', 'learners (default: 0; proposers count the votes)', wholeNumberParser(0, learners))
+    .option('--proposers <n>', 'number of proposers, each with its own value', wholeNumberParser(1, proposers), 2)
+    .option(
+      '--learners <n>',
+      'number of learners (default: 0, since proposers count the votes themselves)',
+      wholeNumberParser(0, learners),
+    )
     .option('--rounds <n>', 'highest round number that a ballot may have', wholeNumberParser(1, rounds), 1)
     .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
     .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
@@ -294,10 +299,10 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
         ...new Set([...decreePropertyNames, ...checkedLogProperties]),
       ]),
     )
-    .option('--quirk <name>', 'explore a broken version of Paxos, see `paxos-tui gallery`')
+    .option('--quirk <name>', 'explore a broken version of Paxos (see "paxos-tui gallery")')
     .option('--states-max <n>', 'stop after this many states', wholeNumberParser(1, 1_000_000_000))
     .option('--cores <n>', 'number of cores to use (default: all)', wholeNumberParser(1, 64))
-    .option('--out <file>', 'write the scenario of a violation to this file')
+    .option('--out <file>', 'save a run that violates a property to this file, as a scenario')
     .addHelpText('after', exploreHelpText)
     .action(async (own: ExploreOptions) => {
       const { runExploreCommand } = await import('./explore.js');

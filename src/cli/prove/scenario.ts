@@ -63,8 +63,8 @@ async function playScenario(
 
 function summaryOf(commands: number, unanswered: number, different: number): string {
   const all = formatQuantity(commands, 'command');
-  if (different > 0) return `the answers of ${different} of ${all} differ from the file; --write updates the file`;
-  if (unanswered > 0) return `the file has no answer for ${unanswered} of ${all}; --write adds them`;
+  if (different > 0) return `the answers to ${different} of ${all} differ from the file; use --write to update it`;
+  if (unanswered > 0) return `the file has no answer for ${unanswered} of ${all}; use --write to add them`;
   return `${all}, every answer as expected`;
 }
 

@@ -73,7 +73,7 @@ export async function unknownScenarioText(nameOrPath: string, folder: string): P
   if (/[./\\]/.test(nameOrPath)) return null;
   const names = (await listShippedScenarios(folder)).map(({ name }) => name);
   const guess = didYouMean(nameOrPath, names);
-  return `there is no scenario ${nameOrPath}${guess === '' ? '; paxos-tui scenario lists them' : guess}`;
+  return `there is no scenario ${nameOrPath}${guess === '' ? '; run "paxos-tui scenario" for a list' : guess}`;
 }
 
 export async function printShippedScenarios(folder: string, isJson: boolean): Promise<number> {

@@ -49,7 +49,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
     return exitCodes.propertyViolated;
   }
   const lines = [headlineOf(seed, outcome), ...shrinkNotes(outcome)];
-  const shown = out === undefined ? `\n${text}` : `written to ${out}; replay it with paxos-tui scenario ${out}\n`;
+  const shown = out === undefined ? `\n${text}` : `written to ${out}; to replay it, run: paxos-tui scenario ${out}\n`;
   process.stdout.write(`${lines.map(printable).join('\n')}\n${printableLines(shown)}`);
   return exitCodes.propertyViolated;
 }
@@ -58,7 +58,9 @@ const printableLines = (text: string): string => text.split('\n').map(printable)
 
 function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedResult): number {
   if (verdict.state === 'unknown') {
-    process.stdout.write(`seed ${seed}: nothing to shrink, as safety is unknown: ${verdict.unknown[0]}\n`);
+    process.stdout.write(
+      `seed ${seed}: nothing to shrink, since safety could not be fully checked: ${verdict.unknown[0]}\n`,
+    );
     return exitCodes.verdictUnknown;
   }
   if (outcome.state !== 'failed') {
@@ -67,7 +69,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: nothing to shrink: every property held, and a run without a decision cannot be shrunk\n` +
+    `seed ${seed}: nothing to shrink, every property held (a missing decision cannot be shrunk)\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;

@@ -33,7 +33,8 @@ export async function runSimCommand(
   installation: Installation,
 ): Promise<number> {
   if (options.merge !== undefined) return mergeReportFiles(nameOrPath, options.merge, options);
-  if (nameOrPath === undefined) return exitWithUsageError('name a preset, such as run2; paxos-tui presets lists them');
+  if (nameOrPath === undefined)
+    return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
   const problem = optionsProblem(options);
   if (problem !== null) return exitWithUsageError(problem);
   if (isProtocolFile(nameOrPath)) return simulateProtocolFile(nameOrPath, options);
@@ -88,7 +89,7 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `${nameOrPath}: its clients only send what a user types; adding --set ${shellQuoted([suggestedOverride])}`,
+    `${nameOrPath}: its clients wait for typed input, so the simulation adds --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }
@@ -145,7 +146,7 @@ function optionsProblem(options: SimCommandOptions): string | null {
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
   if (swarm === true && strokes === true) return 'give --swarm or --strokes, not both';
-  if (set.some((override) => override.startsWith('seed='))) return '--set seed: use --seed for a simulation';
+  if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
   if (out !== undefined && shrink === undefined) return '--out needs --shrink';
   if (shrink === true && seeds !== undefined) return '--shrink needs one seed: use --seed instead of --seeds';
   if (shrink === true && record !== undefined) {

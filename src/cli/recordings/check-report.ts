@@ -130,7 +130,7 @@ function propertyFindingLines(
 function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFinding): readonly string[] {
   const rest = skipped === 0 ? '' : `; skipped ${formatQuantity(skipped, 'step')}, since earlier records are missing`;
   if (difference === null) {
-    return [`replay: this version repeated ${formatQuantity(steps, 'step')} with the same effects${rest}`];
+    return [`replay: this version reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   return [
@@ -142,7 +142,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
 }
 
 const coreMismatchText =
-  'this same version wrote the recording, so either it was edited or the run is not reproducible';
+  'the recording is from this version, so either the file was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);

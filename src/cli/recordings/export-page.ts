@@ -24,7 +24,7 @@ export function pageText(data: PageData, records: readonly TraceRecord[], { page
 
 /** Returns an error if the HTML would be printed to a terminal, or null if it goes to a file or a pipe. */
 export const pageOutputProblem = (out: string | undefined): string | null =>
-  out === undefined && process.stdout.isTTY ? '--as html: name the file to write, with --out FILE' : null;
+  out === undefined && process.stdout.isTTY ? '--as html needs an output file: add --out FILE' : null;
 
 type PageResult =
   | { readonly ok: true; readonly text: string }

@@ -42,7 +42,7 @@ Without a quorum of acceptors nothing may be learned, so check 3 must then fail.
 Exit codes:
   0 every property holds   1 a property is violated, or a check failed
   2 bad usage or input     4 unknown: records are missing
-  5 the recording says that this version wrote it, but replaying its inputs
+  5 the recording claims to be from this version, but replaying its inputs
     gives different steps
 `;
 
@@ -71,7 +71,7 @@ Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
   paxos-tui export run3.ndjson --as text
   paxos-tui export run3.ndjson --as html --out run3.html
-                                a web page for trying out what-if changes
+                                a web page on which you can alter the run
   paxos-tui export run3.ndjson --as svg --out run3.svg
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
 
@@ -98,14 +98,14 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description("check a recording for safety violations, or learners' output against the course's rules")
+    .description("check the safety of a recording, or check learners' output files by the course's rules")
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors ran, such as 2 of the usual 3, or 2/5 for 2 of 5 (default: 3)',
+      'with --course: how many of the 3 acceptors ran; write 2/5 for 2 of 5 (default: 3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

@@ -48,7 +48,7 @@ function undecidedDecreeLines(
   configuration: ClusterLayout,
   columns: number,
 ) {
-  const reason = obstacle ?? 'the recording ended first; nothing was blocking a decision';
+  const reason = obstacle ?? 'the recording ended too early; nothing was blocking a decision';
   return [
     `${{ decree: 'Decree', slot: 'Slot' }[decisionUnitOf(configuration)]} ${decree} is not decided.`,
     ...indentText(`Why: ${reason}.`, columns),

@@ -50,7 +50,7 @@ export function addAttachCommand(
   program
     .command('attach')
     .description('open a dashboard on a running cluster, or on nodes started by hand')
-    .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your own cluster)')
+    .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your running cluster)')
     .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
     .option('--key <file>', 'key of the cluster, if its replicas run on several hosts')
     .option('--port <number>', 'TCP port for nodes on other hosts (default: a free one)', wholeNumberParser(1, 65_535))

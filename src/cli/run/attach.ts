@@ -17,11 +17,12 @@ import { type SessionWatch, type WatchContext, watchSession } from './watch.js';
 export async function attachToOwnCluster(options: RunOptions, installation: Installation): Promise<number> {
   const clusters = await findRunningClusters();
   const [only] = clusters;
-  if (only === undefined) return exitWithUsageError('you have no running cluster; start one with paxos-tui PRESET');
+  if (only === undefined) return exitWithUsageError('you have no running cluster; start one with "paxos-tui PRESET"');
   if (clusters.length === 1) return attachToUrl(only.url, options, installation);
   if (isHeadless(options)) {
     return exitWithUsageError(
-      `you have ${clusters.length} running clusters; choose one: ${clusters.map(({ url }) => url).join(' ')}`,
+      `you have ${clusters.length} running clusters; give one of these addresses: ` +
+        clusters.map(({ url }) => url).join(' '),
     );
   }
   const { showHome } = await import('../dashboard/dashboard.js');

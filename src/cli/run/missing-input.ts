@@ -21,7 +21,7 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
-  const advice = `add one with --set ${suggestedOverride}`;
+  const advice = `give a client a value with --set ${suggestedOverride}`;
   return clients.length === 0
     ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
     : { reason: 'its clients propose nothing until you type a value in the dashboard', advice, suggestedOverride };
@@ -49,7 +49,7 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const advice = `add one with --set '${suggestedOverride}'`;
+  const advice = `give a client a command with --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
     : { reason: 'its clients send nothing until you type a command in the dashboard', advice, suggestedOverride };

@@ -13,10 +13,10 @@ export async function runPreset(
 ): Promise<number> {
   const headless = isHeadless(options);
   if (headless && nameOrPath === null) {
-    return exitWithUsageError('name a preset, such as run2; paxos-tui presets lists them');
+    return exitWithUsageError('give a preset, such as run2; run "paxos-tui presets" for a list');
   }
   if (options.sim === true && options.set.some((override) => override.startsWith('seed='))) {
-    return exitWithUsageError('--set seed: use --seed for a simulation');
+    return exitWithUsageError('in a simulation, use --seed instead of --set seed');
   }
   if (options.sim === true && options.netem !== undefined) {
     return exitWithUsageError('--netem needs a real network; a simulation has none');

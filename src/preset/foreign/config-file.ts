@@ -71,7 +71,7 @@ const isLocalReplica = ({ host }: ReplicaAddress): boolean => localHosts.include
 
 const isLoopback = ({ host }: ReplicaAddress): boolean => host === 'localhost' || host.startsWith('127.');
 
-const expectedLineMessage = 'expected a line such as localhost 10000';
+const expectedLineMessage = 'expected a line such as "localhost 10000"';
 
 /** Parses `localhost 10000` or `localhost:10000`, with an id at either end. Returns null for other lines. */
 export function parseReplicaLine(line: string): ReplicaAddress | null {

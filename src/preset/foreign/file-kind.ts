@@ -32,10 +32,10 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `this file lists the replicas of a log; to start the first: paxos-tui replica --id 0 --config ${name}`,
-    groups: `this file lists multicast groups; to start an acceptor: paxos-tui course acceptor 1 ${name}`,
-    hosts: `this file lists the nodes of a whole cluster; to start them all: paxos-tui ${name}`,
-    'run script': `this is a run script; to start its cluster: paxos-tui ${name}`,
+    config: `this file lists the replicas of a log; to start one, run: paxos-tui replica --id 0 --config ${name}`,
+    groups: `this file lists multicast groups; to start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
+    hosts: `this file lists the nodes of a whole cluster; to start them all, run: paxos-tui ${name}`,
+    'run script': `this is a run script; to start its cluster, run: paxos-tui ${name}`,
   };
   return `${file}: ${what[kind]}`;
 }
@@ -56,20 +56,23 @@ function unsupportedFileReason(file: string, text: string): string | null {
   const name = shellQuoted([file]);
   const first = text.trimStart();
   if (/^\{[^\n]*"kind"\s*:\s*"run"/.test(first))
-    return `${file}: this is a recording; open it with paxos-tui replay ${name}`;
+    return `${file}: this is a recording; open it with "paxos-tui replay ${name}"`;
   if (/^(?:[ \t]*(?:#.*)?\n)*cluster\s/.test(text)) {
-    return `${file}: this is a scenario; run paxos-tui scenario ${name}, or step through it: paxos-tui play ${name}`;
+    return (
+      `${file}: this is a scenario; run "paxos-tui scenario ${name}", ` +
+      `or step through it with "paxos-tui play ${name}"`
+    );
   }
   const replica = libPaxosConfigPattern.exec(text);
   if (replica !== null) {
     const place = fileAndLine(file, text.slice(0, replica.index).split('\n').length);
-    const instead = `paxos-tui needs a config.txt with a line such as localhost ${replica[1]} for each replica`;
+    const instead = `paxos-tui needs a config.txt with a line such as "localhost ${replica[1]}" for each replica`;
     return `${place}: "${replica[0].trim()}" is a setting for LibPaxos, another system; ${instead}`;
   }
   const setting = otherPaxosConfigPattern.exec(text);
   if (setting !== null && !isPaxosConf(text)) {
     const place = fileAndLine(file, text.slice(0, setting.index).split('\n').length);
-    const instead = 'paxos-tui needs a config.txt with a line such as localhost 10000 for each replica';
+    const instead = 'paxos-tui needs a config.txt with a line such as "localhost 10000" for each replica';
     return `${place}: "${setting[0].trim()}" is a setting for another system; ${instead}`;
   }
   return unsupportedProgramReason(file, text) ?? unsupportedCourseScriptReason(file, text);
@@ -83,17 +86,17 @@ const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \
 /** Returns advice if the file is Python code or a notebook, such as which file to open instead. Otherwise null. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file))
-    return `${file}: notebooks are not supported; for a similar playground, run paxos-tui play`;
+    return `${file}: notebooks are not supported; for a similar playground, run "paxos-tui play"`;
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
   const name = /[^\\/]*$/.exec(file)?.[0] ?? '';
   const advice = {
     'condriver.py': 'pass the run script instead: paxos-tui run.sh',
     'clidriver.py': 'pass the run script instead: paxos-tui run.sh',
     'driver.py': 'pass its configuration file instead: paxos-tui config.txt',
-    'manual_replica.py': 'the equivalent is paxos-tui replica --id 0 --config config.txt',
-    'manual_client.py': 'the equivalent is paxos-tui client --config config.txt',
+    'manual_replica.py': 'the equivalent is "paxos-tui replica --id 0 --config config.txt"',
+    'manual_client.py': 'the equivalent is "paxos-tui client --config config.txt"',
   }[name];
-  const other = `if it exchanges JSON lines, try paxos-tui host --bin ${shellQuoted([file])} -w echo`;
+  const other = `if it exchanges JSON lines, try "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
   return `${file}: this is a program, not a cluster; ${advice ?? other}`;
 }
 
@@ -104,7 +107,7 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;
   const role = /(?:^|[\\/])(acceptor|proposer|learner|learn|client)\.sh$/.exec(file)?.[1];
   if (role !== undefined) {
-    return `${file}: this script starts one ${role} of an atomic broadcast; run ./${role}.sh 1 /path/to/paxos.conf`;
+    return `${file}: this script starts one ${role} of an atomic broadcast; run "./${role}.sh 1 /path/to/paxos.conf"`;
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   const kit = `create one with "paxos-tui course-kit paxos", then run "bash ${shellQuoted([file])} paxos 100"`;

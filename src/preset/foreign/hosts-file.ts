@@ -42,12 +42,12 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
     if (next === undefined || (mistakes.length > 0 && parseRoleName(words) === null)) {
       addMistake(addProcess(processes, words, lineNumber));
     } else if (parseRoleName(words) === null) {
-      addMistake(`expected a line such as ${next} 3, found "${words.join(' ')}"`);
+      addMistake(`expected a line such as "${next} 3", found "${words.join(' ')}"`);
     } else addMistake(addRoleCount(counts, next, words));
   }
   const missing = roleNames.find((name) => !counts.has(name));
   if (mistakes.length === 0 && missing !== undefined) {
-    mistakes.push({ lineNumber: null, reason: `expected a line such as ${missing} 1` });
+    mistakes.push({ lineNumber: null, reason: `expected a line such as "${missing} 1"` });
   }
   if (mistakes.length > 0) return { ok: false, mistakes };
   const [proposers = 0, acceptors = 0, learners = 0] = roleNames.map((name) => counts.get(name));
@@ -63,7 +63,10 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
 function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFile): Mistake | null {
   const late = processes.find(({ isClient }, index) => !isClient && processes[index - 1]?.isClient === true);
   if (late !== undefined) {
-    return { lineNumber: late.lineNumber, reason: 'node lines (con) must come before client lines (cli)' };
+    return {
+      lineNumber: late.lineNumber,
+      reason: 'node lines (ending in "con") must come before client lines (ending in "cli")',
+    };
   }
   const nodes = processes.filter(({ isClient }) => !isClient).length;
   const seats = proposers + acceptors + learners;
@@ -72,7 +75,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
   // Blame the first surplus line, or the last line if lines are missing.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
-  return { lineNumber, reason: `${sum}, but ${nodes === 1 ? '1 line ends' : `${nodes} lines end`} in con` };
+  return { lineNumber, reason: `${sum}, but ${nodes === 1 ? '1 line ends' : `${nodes} lines end`} in "con"` };
 }
 
 const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
@@ -85,10 +88,10 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
-  if (counts.has(role)) return `expected a line such as ${next} 3, found "${words.join(' ')}"`;
+  if (counts.has(role)) return `expected a line such as "${next} 3", found "${words.join(' ')}"`;
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
-    return `expected a line such as ${role} 3, found "${words.join(' ')}"`;
+    return `expected a line such as "${role} 3", found "${words.join(' ')}"`;
   }
   return Number(count) < 1 ? `the number of ${role} must be at least 1, found ${count}` : null;
 }
@@ -96,7 +99,7 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
 function addProcess(processes: HostsProcess[], words: readonly string[], lineNumber: number): string | null {
   const [host = '', port = '', kind = '', ...rest] = words;
   if (words.length < 3 || rest.length > 0 || !['con', 'cli'].includes(kind.toLowerCase())) {
-    return `expected a line such as localhost 10000 con or localhost 10003 cli, found "${words.join(' ')}"`;
+    return `expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "${words.join(' ')}"`;
   }
   if (!localHosts.includes(host))
     return `expected localhost or 127.0.0.1, since all processes run on this machine, found "${host}"`;

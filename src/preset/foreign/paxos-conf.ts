@@ -111,11 +111,11 @@ function missingRoleReason(
   if (name === 'clients' && group !== undefined && others.length === groupNames.length - 1) {
     const free = (Math.max(...others.map(({ port }) => port)) % 65_535) + 1;
     const example = `clients ${group.address} ${free}`;
-    return `the line for clients is missing (an older edition of the course had none): add ${example}`;
+    return `the line for clients is missing (an older edition of the course had none): add "${example}"`;
   }
   const [strange] = passedOver;
   const instead = strange === undefined ? '' : `; line ${strange.lineNumber}: ${strange.reason}`;
-  return `expected a line such as ${exampleLines[name]}, found none${instead}`;
+  return `expected a line such as "${exampleLines[name]}", found none${instead}`;
 }
 
 const exampleLines: { readonly [name in ConfKey]: string } = {
@@ -130,7 +130,7 @@ const exampleLines: { readonly [name in ConfKey]: string } = {
 function confLineMistake(key: ConfKey, { words }: ConfLine): string | null {
   const [, value = '', port = ''] = words;
   if (words.length !== exampleLines[key].split(' ').length) {
-    return `expected a line such as ${exampleLines[key]}, found ${quote(words.join(' '))}`;
+    return `expected a line such as "${exampleLines[key]}", found ${quote(words.join(' '))}`;
   }
   if (key === 'timeout') {
     return /^\d{1,6}(?:\.\d{1,9})?$|^\.\d{1,9}$/.test(value)

@@ -15,7 +15,7 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   if (!result.ok) return invalidFile(file, result.mistakes);
   const { hostsLines, processLaunches } = result.script;
   if (hostsLines.length === 0) {
-    const reason = 'expected lines such as echo "PROPOSERS 1" > hosts.txt, found none';
+    const reason = 'no line of the script writes hosts.txt; expected lines such as: echo "PROPOSERS 1" > hosts.txt';
     return invalidFile(file, [{ lineNumber: null, reason }]);
   }
   const read = parseHostsFile(hostsLines);

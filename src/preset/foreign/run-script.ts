@@ -49,7 +49,7 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
     }
     if (process.isClient === (client !== null)) return [];
     const [driver, kind] = process.isClient ? ['clidriver.py', 'cli'] : ['condriver.py', 'con'];
-    const line = `since its hosts.txt entry (line ${process.lineNumber}) ends in ${kind}`;
+    const line = `since its hosts.txt entry (line ${process.lineNumber}) ends in "${kind}"`;
     return [{ lineNumber, reason: `expected ${driver} for process ${id}, ${line}` }];
   });
   if (misfits.length > 0) return misfits;
