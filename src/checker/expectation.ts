@@ -140,7 +140,7 @@ const secondsText = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
 export function learnedExpectationState(view: ClusterView, elapsedMs: number, withinMs: number): ExpectationState {
   const failed = learnerOutputChecks(view).find(({ name, state }) => state === 'Failed' && name === 'same order');
-  if (failed !== undefined) return { state: 'failed', text: `the learners' orders differ: ${failed.text}` };
+  if (failed !== undefined) return { state: 'failed', text: `the learners disagree on the order: ${failed.text}` };
   const problem = notLearnedReason(view) ?? unproposedValueText(view);
   if (problem === null) return { state: 'held', text: allLearnedText(view) };
   if (elapsedMs < withinMs) return { state: 'open', text: problem };
@@ -163,7 +163,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const lost = submittedCount - orderedLineCount;
   const gone = lost === 0 ? '' : `, except ${formatQuantity(lost, 'value')} from clients that exited`;
-  return `${labels} learned all ${formatQuantity(submittedCount, 'submitted value')}${gone}, in the same order`;
+  return `${labels} learned all ${formatQuantity(submittedCount, 'submitted value')}, in the same order${gone}`;
 }
 
 // Expectation `answered` of a log: every operation in the workload of every running client has its answer, and every
@@ -258,7 +258,7 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but the latest reports from ${who} have not arrived yet`;
+      return `every operation is answered, but the latest trace records of ${who} have not arrived yet`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);

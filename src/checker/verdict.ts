@@ -136,7 +136,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
 
 /** The properties that programs of the course must have, each as a sentence without a full stop. */
 const coursePropertySentences = {
-  'one-order': 'no two learners printed different values in the same line',
+  'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
   'needs-quorum': 'every learned value was submitted while a quorum of acceptors was running',
@@ -158,7 +158,7 @@ const hostedPropertySentences = {
   'unique-offsets': 'no two messages of one key got the same offset',
   'nothing-skipped': 'no poll skipped an acknowledged message and returned a later one',
   'growing-offsets': 'each poll returned increasing offsets, none below the requested offset',
-  'committed-offsets': 'no node returned a committed offset higher than any that clients had committed',
+  'committed-offsets': 'no node returned a committed offset above the highest one that a client had committed',
   'read-uncommitted': 'no transactions overwrote each other in a cycle (G0)',
   'read-committed': 'no transaction read an aborted or unfinished write, or depended on itself (G1)',
   'snapshot-isolation': 'each transaction read one snapshot, and no write was lost (G-single)',

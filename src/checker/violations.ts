@@ -93,7 +93,7 @@ export class Violations {
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
       const label = this.#paperLabel(property);
       this.#unexplained.add(
-        `${text}${label}: this may be a false alarm, since the last reports from ${this.label(lost)} are lost`,
+        `${text}${label}: this may be a false alarm, since the trace lacks the last steps of ${this.label(lost)}`,
       );
     }
   }
@@ -170,13 +170,13 @@ export function missingReportsText(
 
 /** Returns the sentence saying that a node's steps before its first report are known only from other nodes. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `what ${violations.label(node)} did before its first report is known only from other nodes' reports`;
+  `the trace lacks the first steps of ${violations.label(node)}, so they are inferred from other nodes`;
 
 /** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
     ? 'a report is missing, and another report depends on it'
-    : `some reports are missing, and ${waiting} other reports depend on them`;
+    : `some trace records are missing, and ${waiting} other records depend on them`;
 
 /** Maximum length of a text in a sentence. Longer ones are cut. */
 const shownLengthMax = 60;

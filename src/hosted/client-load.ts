@@ -169,7 +169,10 @@ export class ClientLoad {
       // The first answers often differ for a moment, so only the second round is reported.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
-        run.note('info', `the nodes give different answers: reading again until nothing has changed for ${seconds} s`);
+        run.note(
+          'info',
+          `the nodes give different answers: repeating the reads until they are stable for ${seconds} s`,
+        );
       }
       before = texts;
       await run.sleep(finalReadIntervalMs);

@@ -392,8 +392,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers a request only when the next request arrives: does it wait for new input, as with select(), ` +
-        'while lines that it has read are still in its own buffer?',
+      `${name} answers each request only when the next one arrives: it may be waiting for new input, ` +
+        'for example in select(), while unhandled lines are still in its buffer',
     );
   }
 
@@ -462,7 +462,8 @@ const sendFromHost = ({ name }: HostedNode, program: Program, body: MessageBody)
 const messageStepInput = (from: NetworkParticipant, text: string) =>
   ({ type: 'message', from: from.node, message: { type: 'json', body: text } }) as const;
 
-const missingShebangText = 'the file has no first line such as #!/usr/bin/env python3, so a shell ran it';
+const missingShebangText =
+  'the file does not begin with a line like #!/usr/bin/env python3, so it ran as a shell script';
 
 /** Describes the output of a program that did not answer `init`, and the probable mistake. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {

@@ -7,7 +7,7 @@ export function programFileProblem(name: string, file: string): string | null {
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return `${name}: there is no such file`;
   if (!stats.isFile()) return `${name}: expected a program, found a folder`;
-  if (!isExecutable(file)) return `${name}: the file is not executable: run ${chmodCommand([name])}`;
+  if (!isExecutable(file)) return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
   const problem = firstLineProblem(file);
   return problem === null ? null : `${name}: ${problem}`;
 }
@@ -27,7 +27,7 @@ export function isExecutable(file: string): boolean {
  */
 export const notExecutableWarning = (names: readonly string[], files = names): string =>
   `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, but this run works anyway. ` +
-  `To correct this: ${chmodCommand(files)}`;
+  `To fix this, run: ${chmodCommand(files)}`;
 
 const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuoted(files)}`;
 

@@ -182,8 +182,8 @@ const emptyVerdict: Verdict = {
 
 function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): ExpectationState {
   const after = `after ${stepDescriptions.length} steps`;
-  if (pendingWork !== null) return { state: 'failed', text: `${after} and time to recover, ${pendingWork}` };
-  return { state: 'held', text: `${after} and time to recover, no node had work left` };
+  if (pendingWork !== null) return { state: 'failed', text: `${after} and a recovery period, ${pendingWork}` };
+  return { state: 'held', text: `${after} and a recovery period, no node had work left` };
 }
 
 /**

@@ -242,7 +242,7 @@ describe('gaps', () => {
     const { state, unknown, pending, violations } = verdictOf(cut);
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
     expect(unknown).toEqual([
-      expect.stringMatching(/^some reports are missing, and \d+ other reports depend on them$/),
+      expect.stringMatching(/^some trace records are missing, and \d+ other records depend on them$/),
     ]);
   });
 

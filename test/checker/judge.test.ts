@@ -171,7 +171,7 @@ describe('what proposers may propose', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'p1 proposes 2.p1 = y without a quorum of promises that allows this value',
+      text: 'p1 proposes 2.p1 = y, but no quorum of promises allows this value',
       evidence: [{ text: 'it had received promises: a3: accepted 1.p0 = x; a4: accepted nothing' }, {}],
     });
   });

@@ -153,7 +153,10 @@ test.each<readonly [words: string, part: string]>([
   ['grade course --csv /nowhere/grades.csv', '/nowhere/grades.csv: '],
   ['grade', "missing required argument 'submissions'"],
   ['host --headless --bin ./nothing-here', '--bin ./nothing-here: there is no such file'],
-  ['host --headless --bin package.json', '--bin package.json: the file is not executable: run chmod +x package.json'],
+  [
+    'host --headless --bin package.json',
+    '--bin package.json: the file is not executable; to fix this, run: chmod +x package.json',
+  ],
   ['host --headless', 'missing --bin: give the program to run as a node; see paxos-tui host --help'],
   ['host --headless --bin true --nemesis rain', 'expected partition, kill, pause, or a comma-separated list'],
   ['host --headless --course ./nothing-here', './nothing-here: there is no such folder'],

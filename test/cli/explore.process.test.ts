@@ -13,7 +13,7 @@ import { run } from './program.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const bounds = 'messages may never arrive\n';
+const bounds = 'messages may be lost\n';
 
 test('a small world is complete, the same on one core and on two', async () => {
   const words = ['explore', '--proposers', '1', '--learners', '1', '--crash', '1'];

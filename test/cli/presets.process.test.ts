@@ -66,7 +66,7 @@ describe('the presets show what they teach', () => {
     const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
     expect(code).toBe(0);
     expect(stdout).toContain(`\nthe expectation held: nothing was decided for ${seconds} s, as expected\n`);
-    expect(stdout).toMatch(/^why: a2, a3 and a4 are down: 2 of 5 acceptors can vote and a quorum needs 3$/m);
+    expect(stdout).toMatch(/^why: a2, a3 and a4 are down: 2 of 5 acceptors can vote, but a quorum needs 3$/m);
   });
 
   test('crash-phase-1: decided all the same, after a client of the dead proposer moved on', async () => {

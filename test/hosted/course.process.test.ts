@@ -62,7 +62,7 @@ describe.concurrent('right programs hold', () => {
   test.runIf(hasPython)('in Python, by scripts without a first line, one of which may not be executed', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-python', import.meta.url)));
     expect(stdout).toContain(
-      'client.sh is not executable, but this run works anyway. To correct this: chmod +x client.sh',
+      'client.sh is not executable, but this run works anyway. To fix this, run: chmod +x client.sh',
     );
     expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
     expect(code).toBe(0);

@@ -32,7 +32,7 @@ test('the program of each folder is started for each node, and told apart from o
   expect(stdout).toMatch(/^ann +ok +1 of 1$/m);
   // Archives lose that right.
   expect(stdout).toMatch(/^ben +ok +1 of 1$/m);
-  expect(stdout).toMatch(/also: node\.sh is not executable, but this run works anyway. To correct this: chmod \+x /);
+  expect(stdout).toMatch(/also: node\.sh is not executable, but this run works anyway. To fix this, run: chmod \+x /);
   expect(stdout).toMatch(/^cem +- +0 of 1$/m);
   expect(stderr).toMatch(/cem\/node\.sh: the file has Windows line endings, so the system cannot find its interpreter/);
   expect(readFileSync(csv, 'utf8')).toMatch(/^ann,1,1,passed,/m);

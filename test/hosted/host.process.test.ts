@@ -120,7 +120,7 @@ test.concurrent('a program that needs a while after a kill is waited for', async
 test.concurrent('a program that is one request behind is told why that may be', async () => {
   const words = ['--bin', fixture('misfit.mjs'), '-w', 'echo', '--node-count', '1', '--', 'is-behind'];
   const program = start(['host', '--headless', ...words]);
-  await program.waitFor(/n0 answers a request only when the next request arrives: does it wait for new input/);
+  await program.waitFor(/n0 answers each request only when the next one arrives: it may be waiting for new input/);
   program.kill('SIGINT');
   await program.exit;
   await program.nothingLeft();

@@ -96,7 +96,7 @@ test('a log that people started and nobody of which was found is not called safe
   ]);
   const [, verdict, sentence] = textOf(stateAt(100, 30), feed).split('\n');
   expect(verdict).toMatch(/^ *nothing to check yet/);
-  expect(sentence).toContain('no replica has reported here yet');
+  expect(sentence).toContain('no replica has reported to this dashboard yet');
 });
 
 test('what a trace level cannot show is called not checked', () => {

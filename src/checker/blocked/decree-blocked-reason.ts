@@ -162,7 +162,7 @@ function missingRoleSentence(view: ClusterView): string | null {
   const answering = acceptors.length - silent.length;
   if (answering < phase2) {
     const can = `${answering} of ${formatQuantity(acceptors.length, 'acceptor')} can vote`;
-    return `${unavailableNodesText(silent, true)}: ${can} and a quorum needs ${phase2}`;
+    return `${unavailableNodesText(silent, true)}: ${can}, but a quorum needs ${phase2}`;
   }
   const proposers = nodesWithRole(view, 'proposer');
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {

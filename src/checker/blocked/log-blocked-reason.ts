@@ -226,7 +226,7 @@ export class LogBlockedReason {
     const { nodes, faultSettings } = view;
     const replicas = [...nodes.values()].filter(({ replica }) => replica !== null);
     if (replicas.every(({ replica, processState }) => replica?.diskId === null && processState === 'unheard'))
-      return 'no replica has reported here yet';
+      return 'no replica has reported to this dashboard yet';
     const [waits] = [...this.waitingToBootstrap.keys()].sort((a, b) => a - b);
     const others = waits === undefined ? [] : (this.waitingToBootstrap.get(waits) ?? []);
     if (waits === undefined || others.length === 0) return 'no replica knows the members of the log yet';
@@ -260,9 +260,9 @@ export class LogBlockedReason {
     if (able >= needed) return null;
     if (silent.some(({ why }) => why === notReportingText)) {
       const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
-      return `${silentNodesText(silent)}: ${heard} and a quorum needs ${needed}`;
+      return `${silentNodesText(silent)}: ${heard}, but a quorum needs ${needed}`;
     }
-    const can = `${able} of ${formatQuantity(members.length, 'member')} can ${phase} and a quorum needs ${needed}`;
+    const can = `${able} of ${formatQuantity(members.length, 'member')} can ${phase}, but a quorum needs ${needed}`;
     return `${silentNodesText(silent)}, no quorum: ${can}${neededNodesText(silent, needed - able)}`;
   }
 

@@ -81,7 +81,7 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     return `because of ${cause}, the votes do not reach any learner (${labelsText(learners)})`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  return `because of ${cause}, no client can reach any proposer that can reach a quorum (${labelsText(capable)})`;
+  return `because of ${cause}, clients are cut off from all proposers that reach a quorum (${labelsText(capable)})`;
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

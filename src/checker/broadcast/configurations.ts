@@ -104,7 +104,7 @@ export class ConfigurationChecker {
     origin: EvidenceRecord,
     isCausal: boolean,
   ): void {
-    const told = evidence(origin, `${this.violations.label(node)} uses it as the active configuration`);
+    const told = evidence(origin, `${this.violations.label(node)} uses this configuration as the active one`);
     const charge = (flaw: string): void => {
       const what = `configuration ${configuration.number} is invalid: ${flaw}`;
       this.violations.addViolation('membership', what, evidence(origin, configurationText(configuration)), told);
@@ -130,7 +130,7 @@ export class ConfigurationChecker {
     this.#activatedByQuorum.set(text, configuration);
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
-    charge(`it disagrees with configuration ${other.number} about ${this.#names(left)}`);
+    charge(`it conflicts with configuration ${other.number} over the membership of ${this.#names(left)}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -145,7 +145,7 @@ export class ConfigurationChecker {
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
       const sizes = `${quorums.phase1} and ${quorums.phase2}`;
-      return `with ${this.#acceptorsMax} acceptors, quorums of size ${sizes} may not overlap`;
+      return `with ${this.#acceptorsMax} acceptors, quorums of size ${sizes} might not overlap`;
     }
     if (from !== 0) return `it begins at slot ${from}, so the earlier slots have no configuration`;
     return null;

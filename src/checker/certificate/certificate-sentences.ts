@@ -93,7 +93,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   // If the acceptor that completed the quorum was killed before it reported its vote, we know only an upper bound for
   // the vote's time.
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
-  const voters = `${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')}, a quorum,`;
+  const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];
   const where = `${place} in ballot ${certificateNames.ballotText(ballot)}`;
   return `${value} ${were} chosen in ${where}, ${time}: by then ${voters} had accepted ${them}.`;
@@ -106,7 +106,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
-      const found = `before ${secondsText(vote.atMs)}, when the vote was found on its disk`;
+      const found = `before ${secondsText(vote.atMs)} (at that time the vote was found on its disk)`;
       return `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} ${found}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -123,7 +123,7 @@ function earlierPromiseText(
   certificateNames: CertificateNames,
 ): string {
   if (heardBy !== null)
-    return `its record of this is lost, but ${certificateNames.nodeLabel(heardBy)} received the vote`;
+    return `this step is missing from the trace, but ${certificateNames.nodeLabel(heardBy)} received the vote`;
   if (promised === null) return 'it had made no promise before, so it was free to accept';
   const order = compareBallots(promised, ballot);
   if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
@@ -138,7 +138,8 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
   const value = certificateNames.value(certificate.proposal.value);
   const links = chain.map((link, index) => proposalSentence(link, value, index > 0, certificate, certificateNames));
   if (commands === undefined) return [...links, submissionSentence(value, submission, request, certificateNames)];
-  if (commands.length === 0) return [...links, 'No client asked for it: the leader filled a gap in the log.'];
+  if (commands.length === 0)
+    return [...links, 'No client asked for this value: the leader used it to fill a gap in the log.'];
   return [...links, ...commands.map((command) => callSentence(command, certificateNames))];
 }
 
@@ -201,7 +202,7 @@ function proposalSentence(
   certificateNames: CertificateNames,
 ): string {
   const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' (earlier)' : ''}:`;
-  if (atMs === null) return `${opening} the record of its proposal is lost.`;
+  if (atMs === null) return `${opening} its proposal is missing from the trace.`;
   const who = `${certificateNames.nodeLabel(ballot.node)} proposed ${value} at ${secondsText(atMs)}`;
   const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
   const heard = formatList(promises.map(({ acceptor }) => certificateNames.nodeLabel(acceptor)));
@@ -213,14 +214,14 @@ function proposalSentence(
         ? `${opening} ${who} without a promise.`
         : `${opening} ${who}; no record shows which promises the leader had received.`;
     }
-    const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it was free to choose';
+    const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it could propose any value';
     const free = silent ? `which reported no value, ${freedom}` : `although ${reports(promises)}`;
     return `${opening} ${who} with promises from ${heard}, ${free}.`;
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `, while ${reports(lower)}, which has a lower ballot`;
+  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but that ballot is lower`;
   return `${opening} ${who} ${because}${over} (promises from ${heard}).`;
 }
 

@@ -142,7 +142,7 @@ export function findOrderDifference(one: ValueFile, other: ValueFile): CourseFin
   }
   if (one.isTorn === other.isTorn) return null;
   const [torn, whole] = one.isTorn ? [one, other] : [other, one];
-  const text = `line ${index}: ${torn.name} has no line break at its end, ${whole.name} has one`;
+  const text = `line ${index}: ${whole.name} ends with a line break, but ${torn.name} does not`;
   return { file: torn.name, line: index, value: torn.values.at(-1) ?? null, text };
 }
 
@@ -365,7 +365,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const others = 'values are missing or were never proposed, see above';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    `more or less often than proposed${hasOthers ? `; other ${others}` : ''}`;
+    `more often or less often than proposed${hasOthers ? `; other ${others}` : ''}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }
@@ -387,7 +387,7 @@ function checkWholeLines({ learned, fileNames }: CheckedFiles): CourseCheck {
     null,
     findings,
     good,
-    `the last line of ${formatQuantity(findings.count, 'file')} has no line break`,
+    `in ${formatQuantity(findings.count, 'file')}, the last line has no line break`,
   );
 }
 

@@ -151,7 +151,7 @@ export class CourseRunChecker {
       this.#noQuorumSince !== null &&
       this.#isFirstReport('quorum', learner)
     ) {
-      const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran, and a quorum needs ${this.#quorum}`;
+      const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
       const sentence = `${label} learned ${quoteBytes(text)}, which was submitted while ${few}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

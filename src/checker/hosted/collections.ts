@@ -152,7 +152,7 @@ export class ElementSetChecker extends FinalReadChecker {
           : `${this.violations.label(other.node)} had acknowledged`;
       const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'acknowledged element')}`;
       const reader = this.violations.label(read.node);
-      const example = `${lost.length === 1 ? '' : 'such as '}${shortenedText(element)}, which ${whose}`;
+      const example = `${lost.length === 1 ? '' : 'for example '}${shortenedText(element)}, which ${whose}`;
       return [
         { read, acknowledgedOperation: other, text: `the final read at ${reader} is missing ${share}: ${example}` },
       ];
@@ -209,7 +209,7 @@ export class CounterChecker extends FinalReadChecker {
     const value = counterValueOf(operation);
     if (outcome !== 'done' || value === null) return;
     if (value >= this.#lowest && value <= this.#highest) this.recordFinalRead(operation);
-    else this.reportInventedValue(operation, `returned ${value}, but the additions so far cannot add up to that`);
+    else this.reportInventedValue(operation, `returned ${value}, which is not a possible sum of the additions so far`);
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {

@@ -157,7 +157,9 @@ export class KafkaChecker implements WorkloadChecker {
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that the committed offset of key ${key} is ${offset}`;
         const known =
-          highestCommit < 0 ? 'no client had committed an offset' : `clients had only committed up to ${highestCommit}`;
+          highestCommit < 0
+            ? 'no client had committed an offset'
+            : `no client had committed past offset ${highestCommit}`;
         this.#report('committed-offsets', `${what}, but ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;

@@ -135,9 +135,9 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
   if (rival !== undefined) {
     const [one, other] = [rival, culprit].map(
-      ({ operation, writtenValue }) => `${label(operation.client)} to ${valueText(writtenValue)}`,
+      ({ operation, writtenValue }) => `${label(operation.client)} set it to ${valueText(writtenValue)}`,
     );
-    return `key ${key} was changed twice from ${valueText(culprit.observedValue)}: by ${one} and by ${other}`;
+    return `two operations both changed key ${key} from ${valueText(culprit.observedValue)}: ${one}, and ${other}`;
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
@@ -170,7 +170,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who}: ${describeAttempt(access)}, never answered; ${since}`;
   if (writtenValue !== null) return `${who}: ${describeAttempt(access)}: acknowledged; ${since}`;
   if (failedCasExpected !== null)
-    return `${who}: is told that the value is not ${valueText(failedCasExpected)}; ${since}`;
+    return `${who}: cas fails because the value is not ${valueText(failedCasExpected)}; ${since}`;
   return `${who}: reads ${valueText(observedValue)}; ${since}`;
 }
 

@@ -224,7 +224,7 @@ export class TransactionChecker implements WorkloadChecker {
   #recordRead(reader: Transaction, key: KeyHistory, values: readonly string[]): void {
     const invented = values.find((value) => !key.writers.has(value));
     if (invented !== undefined) {
-      const what = `read ${shortenedText(invented)} from key ${key.name}, which nobody had written by then`;
+      const what = `read ${shortenedText(invented)} from key ${key.name}, but nobody had written that value yet`;
       // Many languages have 0 as the value of a missing key, so programs return it by mistake.
       const hint = invented === '0' ? ': reading a key that has no value must return null' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);

@@ -104,7 +104,7 @@ export class AppliedSlots {
     const known = this.slots.historyHashBelow(slot);
     if (known !== null && known !== history) {
       const who = this.violations.label(node);
-      const text = `the snapshot that ${who} has of the slots below ${slot} differs from the decided log`;
+      const text = `${who} has a snapshot of the slots below ${slot} that differs from the decided log`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -143,7 +143,7 @@ export class AppliedSlots {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
-      const text = `the snapshot that ${who} has of the slots below ${slot} does not match its digest`;
+      const text = `${who} has a snapshot of the slots below ${slot} that does not match its digest`;
       const first = evidence(told.origin, `the snapshot's content has the digest ${hexDigest(digestOfText(own))}`);
       const second = evidence(told.origin, `${who} reported the digest ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);

@@ -179,7 +179,7 @@ export class ClientChecker {
     // different disk on a joining node. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains ${now}, but its client had used the same sequence number for ${then}`;
+    const text = `slot ${slot} contains ${now}, but the client had already used its sequence number for ${then}`;
     const first = evidence(origin, `request ${session}.${sequence} was ${then}`);
     this.violations.addViolation(
       'validity',
@@ -200,7 +200,7 @@ export class ClientChecker {
       return;
     }
     if (!matchesInvokedOperation(asked.operation, command.operation)) {
-      const text = `slot ${slot} contains ${command.operation}, but its client invoked ${asked.operation}`;
+      const text = `slot ${slot} contains ${command.operation}, but the client had invoked ${asked.operation}`;
       const first = evidence(asked.origin, `${this.violations.label(asked.client)} invoked ${asked.operation}`);
       this.violations.addViolation('validity', text, first, this.#appliedEvidence(executed));
     }
@@ -237,7 +237,7 @@ export class ClientChecker {
     if (result !== answer.result) {
       const what = `"${command.operation}"`;
       const label = this.violations.label(asked.client);
-      const wrong = `${label} got "${answer.result}" for ${what}, but its result in slot ${slot} is "${result}"`;
+      const wrong = `${label} got "${answer.result}" for ${what}, but executing it in slot ${slot} gives "${result}"`;
       const text = `${wrong}${determinismHint(this.app)}`;
       const first = evidence(executed.origin, `the command was executed in slot ${slot} with the result "${result}"`);
       this.violations.addViolation('executed-once', text, first, this.#answeredEvidence(asked, answer));
@@ -275,7 +275,7 @@ export class ClientChecker {
     }
     const what = `"${answer.result}" for ${asked.operation}`;
     const label = this.violations.label(asked.client);
-    const text = `${label} got ${what}, but the state before slot ${first.slot} gives "${results[0]}"`;
+    const text = `${label} got ${what}, but reading the state before slot ${first.slot} gives "${results[0]}"`;
     const before = evidence(first.origin, `the read was served from the state before slot ${first.slot}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
@@ -502,10 +502,10 @@ export class ReadsOfKilledReplicas {
     const label = this.violations.label(client);
     const text =
       `${label} got "${answer.result}" for ${operation}, ` +
-      'but no state of the log since the read began gives this result';
+      'but this was not the correct result at any time since the read began';
     const first = evidence(
       origin,
-      `${label} invoked ${operation}; all operations completed by then are in slots below ${from}`,
+      `${label} invoked ${operation}; all operations that had completed by then are in slots below ${from}`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

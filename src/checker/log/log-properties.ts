@@ -81,9 +81,12 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `its last snapshot covered the slots below ${before.snapshotBelow}`;
+      const known = `its last snapshot covered only the slots below ${before.snapshotBelow}`;
       const text = `${label} restarts at slot ${held.snapshotBelow}, but ${known}`;
-      const first = evidence(origin, `${label} had reported no snapshot of the slots below ${held.snapshotBelow}`);
+      const first = evidence(
+        origin,
+        `no record shows that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
+      );
       this.violations.addMissingEvent(
         'total-order',
         text,
@@ -191,7 +194,7 @@ export class LogProperties {
     const text =
       `${label} compacts the slots below ${slot}, but its snapshot covers ` +
       `only those below ${acceptor.snapshotBelow}`;
-    const first = evidence(origin, `${label} had reported no snapshot of the slots below ${slot}`);
+    const first = evidence(origin, `no record shows that ${label} had a snapshot of the slots below ${slot}`);
     this.violations.addMissingEvent(
       'snapshot-keeps-slots',
       text,

@@ -134,7 +134,7 @@ export class PromiseCrossCheck {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
     const ballotText = this.violations.ballotText(ballot);
     const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
-    const first = evidence(origin, `${whose} reported no promise ${ballotText}`);
+    const first = evidence(origin, `no record shows that ${whose} promised ${ballotText}`);
     this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
   }
 }
@@ -246,7 +246,7 @@ export class PendingQuorums {
     );
     if (Math.max(...withLost) >= configuration.quorums.phase2) {
       const who = formatList(lost.map(({ node }) => this.violations.label(node)));
-      this.#doubt(claim, `the last reports from ${who} are lost, and may have contained votes`);
+      this.#doubt(claim, `${who} may have voted in steps that are missing from the trace`);
     } else {
       this.#close(slot);
       this.#charge(claim, configuration, best);
@@ -256,7 +256,7 @@ export class PendingQuorums {
   #doubt({ history }: PendingQuorum, why: string): void {
     const { slot } = history;
     if (this.#unproven.has(slot)) return;
-    this.#unproven.set(slot, `slot ${slot} was applied, but we cannot tell whether a quorum accepted it: ${why}`);
+    this.#unproven.set(slot, `slot ${slot} was applied, but its quorum cannot be verified: ${why}`);
     this.changeCount++;
   }
 

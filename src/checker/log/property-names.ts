@@ -38,8 +38,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence:
-      'each learner learned all slots in order, without a gap, beginning at the first slot whenever it started',
+    broadcastSentence: 'after every start, each learner learned all slots in order from the first one, without a gap',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',

@@ -141,7 +141,7 @@ function judgeDurableState(
   // keeps its promise. This is a violation all the same, since the acceptor had reported the record as written.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
-    const text = `${label} restarts without the record of its promise ${violations.ballotText(before)}`;
+    const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;
     const first = evidence(origin, `${label} had stored that it promised ${violations.ballotText(before)}`);
     const second = evidence(origin, 'at the restart, the disk did not contain this record');
     violations.addViolation('promise-monotone', text, first, second);
@@ -149,7 +149,7 @@ function judgeDurableState(
   const { configurations } = durableState;
   if (configurations === null || held.latestSnapshot !== null) return;
   if (held.configurations.has(JSON.stringify(configurations))) return;
-  const text = `${label} restarts without the last configuration that it stored`;
+  const text = `${label} restarts, and its disk has lost the last stored configuration`;
   const first = evidence(origin, `${label} had stored configuration ${configurations.at(-1)?.number}`);
   const second = evidence(origin, 'at the restart, the disk did not contain this record');
   violations.addViolation('membership', text, first, second);

@@ -196,7 +196,7 @@ function judgePromiseReport(
     if (isChosenValue(logProperties, history, proposal.value)) continue;
     const what = `${violations.ballotText(proposal.ballot)} = ${batchOrDigestText(digest, proposal.value)}`;
     const promisedBallot = violations.ballotText(ballot);
-    const text = `in promise ${promisedBallot}, ${label} reports ${what} in slot ${slot}, which it never accepted`;
+    const text = `${label} claims in promise ${promisedBallot} that it accepted ${what} in slot ${slot}, but never did`;
     violations.addMissingEvent(
       'safe-at',
       text,
@@ -205,9 +205,9 @@ function judgePromiseReport(
     );
   }
   if (compactedBelow > acceptor.snapshotBelow) {
-    const text = `in promise ${violations.ballotText(ballot)}, ${label} omits the slots below ${compactedBelow}`;
+    const text = `${label} omits the slots below ${compactedBelow} from promise ${violations.ballotText(ballot)}`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
-    violations.addMissingEvent('safe-at', `${text}, which it has not compacted`, first, sent);
+    violations.addMissingEvent('safe-at', `${text}, but has not compacted them`, first, sent);
   }
   const whole = joinPromiseParts(acceptor, message, told);
   if (whole !== null) judgeHiddenVotes(logProperties, acceptor, message, whole, sent);

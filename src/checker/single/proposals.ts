@@ -253,7 +253,7 @@ export function judgeProposal(
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
-  const text = `${violations.label(node)} proposes ${what} without a quorum of promises that allows this value`;
+  const text = `${violations.label(node)} proposes ${what}, but no quorum of promises allows this value`;
   const heard = [...promises]
     .map(([from, report]) => `${violations.label(from)}: ${reportText(violations, report)}`)
     .join('; ');

@@ -43,7 +43,7 @@ function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, e
     ...{
       name,
       title: 'a protocol of your own',
-      teaches: 'what it does under these faults',
+      teaches: 'how your protocol behaves under these faults',
       seed,
       rules,
       events,

@@ -21,9 +21,9 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=, acceptors=, learners= or clients= with a count, friends= with names, quorum= with a count of ' +
-  'acceptors, storage=memory or disk, ' +
-  'crash=, quirk= or late=; for a log, give replicas=; for an atomic broadcast, add "broadcast"';
+  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N (acceptors), ' +
+  'storage=memory|disk, crash=, quirk= or late=; ' +
+  'for a log, give replicas=N; for an atomic broadcast, add "broadcast"';
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
@@ -191,7 +191,7 @@ export function clusterPreset(
   return {
     name: quirks.length === 0 ? 'scenario' : quirks.join('+'),
     title: quirks.length === 0 ? 'A scenario' : `Broken Paxos: ${quirks.join(' and ')}`,
-    teaches: 'Nothing moves by itself.',
+    teaches: 'Messages arrive only when you or the scenario deliver them.',
     configuration,
     clients: configuration.clients.map((node, index) => ({ node, value: null, proposerIndex: index, afterMs: 0 })),
     ports: [],
@@ -228,8 +228,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  'expected replicas=, joiners=, clients=, window=, batch= or snapshot-every= with a count, app= with one of ' +
-  `${appNames.join(', ')}, quorums= as in 2+2, or skip-slot= with a slot`;
+  'expected replicas=N, joiners=N, clients=N, window=N, batch=N, snapshot-every=N, ' +
+  `app=${appNames.join('|')}, quorums=N+N or skip-slot=SLOT`;
 
 type LogClusterOptions = {
   replicas: number;
@@ -294,8 +294,8 @@ const isLogOptionName = (name: string): name is keyof LogClusterOptions => Objec
 const isBroadcastCluster = (words: readonly string[]): boolean => words.includes('broadcast');
 
 const broadcastClusterUsage =
-  `expected proposers=, acceptors=, learners= or clients= with a count from 1 to ${idsPerGroup - 1}, acceptors-max= ` +
-  'with at least the number of acceptors, window= or batch= with a count';
+  `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}), ` +
+  'acceptors-max=N (at least the number of acceptors), window=N or batch=N';
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };

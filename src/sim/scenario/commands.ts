@@ -409,7 +409,7 @@ function startCommand(
     }
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
-      return requestRejected(`the port of ${name} is in use: only a proposer of a broadcast can run twice`);
+      return requestRejected(`the port of ${name} is in use: only broadcast proposers can be started twice`);
     }
     const twin = startSecondProcess(nodes, node);
     cluster.nodesByName.set(cluster.label(twin), twin);

@@ -60,7 +60,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => '"found" exists only in a broadcast',
+      bootstrap: () => 'the command "found" exists only in a broadcast',
       campaign,
       becomeLeader,
     }),
@@ -124,7 +124,7 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} loses the pre-vote: no phase-1 quorum agrees that there is no leader`;
+    : `${cluster.label(candidate)} loses the pre-vote: fewer than a phase-1 quorum agree to hold an election`;
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
@@ -194,7 +194,9 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
     deliverBroadcastElection(election, before, discoveryMessageTypes, isFounded);
   }
   dropNewMessages(election, before, discoveryMessageTypes);
-  return isFounded() ? null : `${cluster.label(candidate)} finds no quorum of acceptors to form a cluster`;
+  return isFounded()
+    ? null
+    : `${cluster.label(candidate)} cannot form a cluster: it does not reach a quorum of acceptors`;
 }
 
 /**
@@ -215,7 +217,9 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     deliverBroadcastElection(election, inFlight, discoveryMessageTypes);
     dropNewMessages(election, inFlight, discoveryMessageTypes);
   }
-  return hasEffect(election, 'scout') ? null : `${cluster.label(candidate)} finds no quorum to campaign with`;
+  return hasEffect(election, 'scout')
+    ? null
+    : `${cluster.label(candidate)} cannot campaign: it does not reach a quorum of acceptors`;
 }
 
 /** Makes the candidate leader: the voters promise, and receive its first heartbeat. */

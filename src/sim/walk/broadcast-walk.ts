@@ -376,13 +376,13 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
     walk.setConnectivity((from, to) => some.includes(from) || some.includes(to));
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
-  walk.stepDescriptions.push(`${leader.name} leads with ${processNamesOf(late)}, and ${behind.name} does not find out`);
+  walk.stepDescriptions.push(`${leader.name} adds ${processNamesOf(late)}, but ${behind.name} misses the change`);
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
   cut([...gone, ...late]);
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
-  walk.stepDescriptions.push(`these nodes restart, and ${behind.name} is the first to answer ${leader.name}`);
+  walk.stepDescriptions.push(`${leader.name} and the added acceptors restart; ${behind.name} answers first`);
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
     walk.deliverAll();
@@ -409,7 +409,7 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} adds ${late.name}, only ${heard.name} learns of it, and ${late.name} loses its disk`,
+    `${leader.name} adds ${late.name}, but only ${heard.name} learns of the change; then ${late.name} loses its disk`,
   );
 };
 

@@ -47,7 +47,9 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   catchUpFromAll(logWalk, away);
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
-  walk.stepDescriptions.push(`${leader.name} leads without ${away.name}, which then catches up; both restart`);
+  walk.stepDescriptions.push(
+    `${leader.name} leads while ${away.name} is cut off; ${away.name} catches up, and both restart`,
+  );
   return true;
 }
 
@@ -138,8 +140,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, then ${next.name} takes over; ${reader.name} sends a read to ${node.name}, whose old ` +
-      'heartbeat is answered only now',
+    `${node.name} leads, then ${next.name} takes over; ${reader.name} sends a read to ${node.name}, ` +
+      'which then receives delayed replies to an old heartbeat',
   );
   return true;
 }
@@ -270,8 +272,9 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, asks ${next.name} for decisions, and restarts; it campaigns again while ${next.name} leads ` +
-      `the other replicas, and the decisions arrive before the promises of ${friend.name} and ${voter.name}`,
+    `${node.name} leads, asks ${next.name} for decisions, restarts and campaigns again; ` +
+      `meanwhile ${next.name} leads the other replicas; ` +
+      `${node.name} receives the decisions before the promises of ${friend.name} and ${voter.name}`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

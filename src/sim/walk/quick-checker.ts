@@ -154,7 +154,7 @@ export class QuickChecker {
         return this.#recordResponse(effect);
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
-        const text = `a read sees only the slots below ${effect.index}, but those below ${floor} were already answered`;
+        const text = `a read sees only the slots below ${effect.index}, but commands below slot ${floor} were answered`;
         return effect.index < floor ? { text, slot: effect.index } : null;
       }
       case 'send': {

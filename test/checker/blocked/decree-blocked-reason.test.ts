@@ -87,10 +87,10 @@ describe('why nothing is decided', () => {
 
   test('too few acceptors for a quorum, each with its reason', () => {
     const script = busy().exits(a2).process(a3, { type: 'paused' });
-    expect(stuck(script)).toBe('a2 is down, a3 is paused: 1 of 3 acceptors can vote and a quorum needs 2');
+    expect(stuck(script)).toBe('a2 is down, a3 is paused: 1 of 3 acceptors can vote, but a quorum needs 2');
     expect(stuck(script.process(a3, { type: 'resumed' }))).toBeNull();
     expect(stuck(loses(script, a4))).toBe(
-      'a2 is down, a4 is cut off (loss 100 %): 1 of 3 acceptors can vote and a quorum needs 2',
+      'a2 is down, a4 is cut off (loss 100 %): 1 of 3 acceptors can vote, but a quorum needs 2',
     );
   });
 
@@ -102,7 +102,7 @@ describe('why nothing is decided', () => {
       script.process(node, { type: 'spawned', pid: 2 });
       script.process(node, { type: 'ready', port: 1, disk: 'fedcba9876543210', canVote: false });
     }
-    expect(stuck(script)).toBe('a2 and a3 are abstaining (new disk): 1 of 3 acceptors can vote and a quorum needs 2');
+    expect(stuck(script)).toBe('a2 and a3 are abstaining (new disk): 1 of 3 acceptors can vote, but a quorum needs 2');
   });
 
   test('no proposer and no learner', () => {
@@ -145,7 +145,7 @@ describe('once it is chosen', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
       'x is chosen, but no running node knows it; a2 and a3 are down: 1 of ' +
-        '3 acceptors can vote and a quorum needs 2',
+        '3 acceptors can vote, but a quorum needs 2',
     );
   });
 
@@ -194,7 +194,7 @@ describe('whom the network lets hear whom', () => {
     [
       'clients apart',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, no client can reach any proposer that can reach a quorum (p0 and p1)',
+      'because of the partition, clients are cut off from all proposers that reach a quorum (p0 and p1)',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [
@@ -271,8 +271,8 @@ describe('messages that are held', () => {
 
   test('wait for a hand', () => {
     const script = held(faults(busy(), holding), 1);
-    expect(stuck(script)).toBe('1 message is held until you release it, the first one from p0 to a2');
-    expect(stuck(held(script, 2))).toBe('2 messages are held until you release them, the first one from p0 to a2');
+    expect(stuck(script)).toBe('1 message is held until you release it; the first is from p0 to a2');
+    expect(stuck(held(script, 2))).toBe('2 messages are held until you release them; the first is from p0 to a2');
   });
 
   test('are no obstacle once nothing is held any more, nor where none is', () => {

@@ -42,7 +42,7 @@ describe('why a log does not go on', () => {
     [
       'too few members live',
       (script) => void script.exits(r1).process(r2, { type: 'paused' }),
-      'slot 1: r1 is down, r2 is paused, no quorum: 1 of 3 members can accept and a quorum needs 2',
+      'slot 1: r1 is down, r2 is paused, no quorum: 1 of 3 members can accept, but a quorum needs 2',
     ],
     [
       'members that do not report may live all the same',
@@ -50,7 +50,7 @@ describe('why a log does not go on', () => {
         void script
           .process(r1, { type: 'not-reporting', how: 'lost' })
           .process(r2, { type: 'not-reporting', how: 'left' }),
-      'slot 1: r1 and r2 are not reporting: 1 of 3 members is reporting and a quorum needs 2',
+      'slot 1: r1 and r2 are not reporting: 1 of 3 members is reporting, but a quorum needs 2',
     ],
     [
       'a partition leaves nobody a quorum',
@@ -83,7 +83,7 @@ describe('why a log does not go on', () => {
         script.invokes(2, 'get a');
         holdStatus(script);
       },
-      '1 message is held until you release it, the first one from r1 to r0',
+      '1 message is held until you release it; the first is from r1 to r0',
     ],
     [
       'two leaders pre-empt each other',
@@ -159,7 +159,7 @@ describe('why a log does not go on', () => {
       script.exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
         'slot 5: r1 is without a vote (new disk), r2 is down, no quorum: ' +
-          '1 of 3 members can accept and a quorum ' +
+          '1 of 3 members can accept, but a quorum ' +
           'needs 2, so r2 must come back',
       );
     });
@@ -169,7 +169,7 @@ describe('why a log does not go on', () => {
       seated(script, 5, [[r0, diskOf(r0)]]);
       script.exits(r1).exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are down, no quorum: 1 of 3 members can accept and a quorum needs 2',
+        'slot 1: r1 and r2 are down, no quorum: 1 of 3 members can accept, but a quorum needs 2',
       );
     });
 
@@ -182,7 +182,7 @@ describe('why a log does not go on', () => {
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
         'slot 1: r1 and r2 are without a vote (new disk), no quorum: ' +
-          '1 of 3 members can accept and a quorum ' +
+          '1 of 3 members can accept, but a quorum ' +
           'needs 2. Too many disks are lost, so this log cannot continue: start a new one',
       );
     });
@@ -247,7 +247,7 @@ test('answered: nothing held before the replica that answered has told which slo
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered, but the latest reports from r0 have not arrived yet',
+    'every operation is answered, but the latest trace records of r0 have not arrived yet',
   );
   expect(stateOf(script.records)).toBe(
     'every operation is answered, but r1 and r2 have not executed all slots up to 1',

@@ -118,14 +118,14 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an extension takes a seat away',
     levels: both,
-    text: 'configuration 1 is invalid: it disagrees with configuration 0 about a3',
+    text: 'configuration 1 is invalid: it conflicts with configuration 0 over the membership of a3',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
     property: 'membership',
     rule: 'an extension gives a seat to another disk',
     levels: both,
-    text: 'configuration 1 is invalid: it disagrees with configuration 0 about a3',
+    text: 'configuration 1 is invalid: it conflicts with configuration 0 over the membership of a3',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -135,7 +135,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'quorums are counted of those that happened to be there',
     levels: both,
-    text: 'with 3 acceptors, quorums of size 1 and 1 may not overlap',
+    text: 'with 3 acceptors, quorums of size 1 and 1 might not overlap',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
@@ -213,7 +213,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader overlooks what promises report',
     levels: steps,
-    text: 'p2 proposes 2.p2 = x in slot 0 without a quorum of promises that allows this value',
+    text: 'p2 proposes 2.p2 = x in slot 0, but no quorum of promises allows this value',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [
@@ -238,7 +238,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader counts one promise for a quorum',
     levels: both,
-    text: 'p2 leads in ballot 2.p2 from slot 0 on with 1 promise, but a quorum needs 2',
+    text: 'p2 leads in ballot 2.p2 (from slot 0 on) with 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {

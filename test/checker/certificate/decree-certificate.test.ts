@@ -84,12 +84,12 @@ describe('a value that met no rival', () => {
   test('is told in plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
-        'x was chosen in decree 0 in ballot 1.p0, at 0.008 s: by then 2 of 3 acceptors, a quorum, had accepted it.',
+        'x was chosen in decree 0 in ballot 1.p0, at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it.',
         'a2 accepted 1.p0 = x at 0.007 s; it had promised 1.p0 and nothing higher.',
         'a3 accepted 1.p0 = x at 0.008 s; it had promised 1.p0 and nothing higher.',
         'a4 did not accept it.',
         'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3, which ' +
-          'reported no value, so it was free to choose.',
+          'reported no value, so it could propose any value.',
         'c6 proposed x at 0.001 s; the request of c6 reached p0 at 0.002 s.',
         'p0 and l5 counted a quorum, from 0.010 s on.',
         'c6 was told, at 0.013 s.',
@@ -126,7 +126,7 @@ describe('a value that was adopted', () => {
         expect.stringMatching(
           /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x \(promises from a3 and a4\)\.$/,
         ),
-        expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it was free to choose\.$/),
+        expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it could propose any value\.$/),
         expect.stringMatching(/^a4 accepted 2\.p1 = x .*; it had promised 2\.p1 and nothing higher\.$/),
       ]),
     );
@@ -160,7 +160,7 @@ test('a chain of three ballots keeps the lower reports that did not count', () =
   const [certificate] = certify(script.records).certificatesOf(decree);
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
-    expect.stringMatching(/because a4 reported 2\.p1 = x, while a3 reported 1\.p0 = x, which has a lower ballot \(/),
+    expect.stringMatching(/because a4 reported 2\.p1 = x; a3 reported 1\.p0 = x, but that ballot is lower \(/),
   );
 });
 
@@ -198,7 +198,7 @@ describe('what is wrong or missing is shown as it is', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('4.1', 'z'), counted: true });
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
-        'Ballot 4.p1: the record of its proposal is lost.',
+        'Ballot 4.p1: its proposal is missing from the trace.',
         'No record shows which client proposed z.',
       ]),
     );
@@ -225,7 +225,7 @@ describe('what is wrong or missing is shown as it is', () => {
     const sentences = sentencesOf(script)[0];
     expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 in ballot 1\.p0, before \d/);
     expect(sentences).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x before .*, when the vote was found on its disk\.$/),
+      expect.stringMatching(/^a3 accepted 1\.p0 = x before .* \(at that time the vote was found on its disk\)\.$/),
     );
   });
 

@@ -29,7 +29,7 @@ test('a slot that a second leader adopted is followed back to the client of its 
   const proposal = { ballot: b('2.1'), value: command(2, 'put a 2') };
   script.hears(r1, vote, { type: 'decide', decree: slot(1), proposal, counted: true });
   expect(linesFor(script, 1).map((line) => line.replace(/\d\.\d{3} s/g, 'T'))).toEqual([
-    'put a 2 was chosen in slot 1 in ballot 2.r1, at T: by then 2 of 3 acceptors, a quorum, had accepted it.',
+    'put a 2 was chosen in slot 1 in ballot 2.r1, at T: by then a quorum (2 of 3 acceptors) had accepted it.',
     '',
     'Who accepted it, and what each had promised',
     '  r1 accepted 2.r1 = put a 2 at T; it had promised 2.r1 and nothing higher.',
@@ -39,7 +39,7 @@ test('a slot that a second leader adopted is followed back to the client of its 
     'Where the value comes from, ballot by ballot',
     '  Ballot 2.r1: r1 proposed put a 2 at T because r1 reported 1.r0 = put a 2 (promises from r1 and r2).',
     '  Ballot 1.r0 (earlier): r0 proposed put a 2 at T with promises from r0 and r1, ' +
-      'which reported no value, so it was free to choose.',
+      'which reported no value, so it could propose any value.',
     '  c3 invoked put a 2 at T.',
     '',
     'Who knows it',

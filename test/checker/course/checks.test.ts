@@ -164,7 +164,7 @@ const controls: readonly Control[] = [
     what: 'a last line without its end',
     learn2: whole.join('\n'),
     found: {
-      'same-order': ['line 7: learn2 has no line break at its end, learn1 has one'],
+      'same-order': ['line 7: learn1 ends with a line break, but learn2 does not'],
       'whole-lines': ['learn2, line 7: "12" has no line break, so it may be incomplete'],
     },
   },

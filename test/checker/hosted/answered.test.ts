@@ -84,8 +84,8 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
 });
 
 test.each([
-  [1, 'failed', 'all requests should have succeeded despite the faults; 2 of 3 requests succeeded'],
-  [0.7, 'failed', '70 % of the requests should have succeeded'],
+  [1, 'failed', 'expected all requests to succeed despite the faults; 2 of 3 requests succeeded'],
+  [0.7, 'failed', 'expected 70 % of the requests to succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
 ])('with a wish for %d of all answers it has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [

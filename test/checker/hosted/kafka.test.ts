@@ -107,7 +107,7 @@ describe('wrong answers', () => {
     [[poll(0, [[5, 1]])], 'nothing-invented: n1 returned 1 at offset 5 of key k, which nobody had sent in this run'],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that the committed offset of key k is 6, but clients had only committed up to 4',
+      'committed-offsets: n1 says that the committed offset of key k is 6, but no client had committed past offset 4',
     ],
     [
       [committed(1)],

@@ -194,7 +194,7 @@ test('a missing key that reads 0 is a mistake, and the sentence says what to do'
     ...{ steps: [['r', 8, value]], outcome: 'done', calledAt: 0, answeredAt: 1 },
   });
   const text =
-    'c1 read 0 from key 8, which nobody had written by then: reading a key that has no value must return null';
+    'c1 read 0 from key 8, but nobody had written that value yet: reading a key that has no value must return null';
   expect(violationsOf([reading(0)], 'read-uncommitted', false)).toMatchObject([{ property: 'nothing-invented', text }]);
   expect(violationsOf([reading(null)], 'strict-serializable', false)).toEqual([]);
 });

@@ -124,7 +124,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: 5 }, ok('add')],
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
-      'nothing-invented: n2 returned 6, but the additions so far cannot add up to that',
+      'nothing-invented: n2 returned 6, which is not a possible sum of the additions so far',
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -133,7 +133,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: -2 }, ok('add')],
         [{ type: 'read' }, ok('read', { value })],
       ],
-      `nothing-invented: n1 returned ${value}, but the additions so far cannot add up to that`,
+      `nothing-invented: n1 returned ${value}, which is not a possible sum of the additions so far`,
     ]),
     [
       'lin-kv',

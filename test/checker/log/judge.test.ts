@@ -284,7 +284,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica starts behind slots that no snapshot of it holds',
     levels: both,
-    text: 'r2 restarts at slot 9, but its last snapshot covered the slots below 0',
+    text: 'r2 restarts at slot 9, but its last snapshot covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
@@ -367,7 +367,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise says that it forgot what no snapshot holds',
     levels: ['steps'],
-    text: 'in promise 2.r1, r1 omits the slots below 1, which it has not compacted',
+    text: 'r1 omits the slots below 1 from promise 2.r1, but has not compacted them',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -388,7 +388,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader proposes below the slots that it was promised',
     levels: ['decisions'],
-    text: 'r1 proposes with ballot 2.r1 in slot 1, but was not the leader of this slot',
+    text: 'r1 proposes with ballot 2.r1 in slot 1, but has not completed phase 1 for this slot',
     breaks: (script) => {
       script.leads(
         '2.1',
@@ -423,7 +423,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'another command is decided than its client invoked, though it changes the members',
     levels: ['steps'],
-    text: 'slot 1 contains members remove 1, but its client invoked put a 2',
+    text: 'slot 1 contains members remove 1, but the client had invoked put a 2',
     breaks: (script) => {
       script.invokes(2, 'put a 2');
       script.decides('1.0', 1, command(2, 'members remove 1'));
@@ -433,7 +433,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a number that was used comes again with another operation',
     levels: ['steps'],
-    text: 'slot 1 contains put a 7, but its client had used the same sequence number for put a 1',
+    text: 'slot 1 contains put a 7, but the client had already used its sequence number for put a 1',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

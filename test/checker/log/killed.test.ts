@@ -33,7 +33,7 @@ describe('what is lost with a killed process', () => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
     expect(verdict.unknown).toEqual([
-      expect.stringContaining('the last reports from r1 are lost, and may have contained votes'),
+      expect.stringContaining('r1 may have voted in steps that are missing from the trace'),
     ]);
   });
 
@@ -95,7 +95,7 @@ describe('what is lost with a killed process', () => {
   test('does not excuse a read that no state of the log gives', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
-    const text = 'c3 got "(none)" for get a, but no state of the log since the read began gives this result';
+    const text = 'c3 got "(none)" for get a, but this was not the correct result at any time since the read began';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 

@@ -31,7 +31,7 @@ test('a promise of another disk than the seat of its node allows no proposal', (
   script.proposesLog('2.0', 1, [x]);
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
-    expect.stringContaining('r0 proposes 2.r0 = put a 2 in slot 1 without a quorum of promises that allows this value'),
+    expect.stringContaining('r0 proposes 2.r0 = put a 2 in slot 1, but no quorum of promises allows this value'),
   );
 });
 
@@ -42,7 +42,7 @@ test('promises that speak of later slots alone allow no proposal below them', ()
   script.proposesLog('2.1', 1, [x]);
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
-    expect.stringContaining('r1 proposes 2.r1 = put a 2 in slot 1 without a quorum of promises that allows this value'),
+    expect.stringContaining('r1 proposes 2.r1 = put a 2 in slot 1, but no quorum of promises allows this value'),
   );
 });
 
@@ -57,7 +57,7 @@ test('parts of two versions are no whole promise', () => {
     }
     script.proposesLog('2.1', 1, [x]);
     return verdictOf(script.told()).violations.filter(({ text }) =>
-      text.includes('put a 2 in slot 1 without a quorum of promises that allows'),
+      text.includes('put a 2 in slot 1, but no quorum of promises allows'),
     );
   };
   expect(proposesAfter([7, 7])).toEqual([]);

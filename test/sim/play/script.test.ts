@@ -11,14 +11,14 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 test.each([
   ['cluster replicas=3 clients=1 app=kv', '3 replicas and 1 client start.'],
-  ['quietly lead r1 with r2', 'r1 becomes the leader with the votes of r2.'],
+  ['quietly lead r1 with r2', 'r1 becomes the leader with promises from r2.'],
   ['propose c3 value=put a 1', 'c3 asks for "put a 1".'],
   ['quietly propose c4 value=get a to=r1', 'c4 asks r1 for "get a".'],
   ['quietly deliver all client-request', 'All client-request messages arrive. r1 leads.'],
   ['drop all accept to=r2', 'All accept messages to r2 are lost.'],
   ['deliver r0->r1 accept 1.r0 slot 0: put a 1', "r1 receives r0's accept 1.r0 slot 0: put a 1. r1 leads."],
   ['drop all to=r0', 'All messages to r0 are lost.'],
-  ['campaign r2 with r1', 'r2 tries to become the leader, and reaches r1.'],
+  ['campaign r2 with r1', 'r2 tries to become the leader; its messages reach r1.'],
   ['deliver r0->r1 accept 1.r0 slot 0:', "r1 receives r0's accept 1.r0 slot 0. r1 leads."],
   ['quietly drop all', 'All messages in flight are lost.'],
   ['quietly deliver everything', 'All messages arrive. r1 leads.'],

@@ -66,7 +66,7 @@ describe('lead', () => {
   });
 
   test('is refused where no quorum would follow, or nobody could lead', () => {
-    expect(failure(cluster, 'lead p1 with a1')).toBe('p1 finds no quorum to campaign with');
+    expect(failure(cluster, 'lead p1 with a1')).toBe('p1 cannot campaign: it does not reach a quorum of acceptors');
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe('a3 hears a leader');
   });
@@ -117,8 +117,8 @@ describe('a proposer that is started twice', () => {
   });
 
   test('is none of a log, where its port is taken', () => {
-    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(/: only a proposer of a broadcast can run twice$/);
-    expect(failure(cluster, 'start a1 again')).toMatch(/: only a proposer of a broadcast can run twice$/);
+    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(/: only broadcast proposers can be started twice$/);
+    expect(failure(cluster, 'start a1 again')).toMatch(/: only broadcast proposers can be started twice$/);
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
   });
@@ -165,9 +165,9 @@ test('a message of a broadcast may be put into flight by hand, as far as a hand 
 });
 
 test.each([
-  ['cluster broadcast replicas=3', 'expected proposers=, acceptors=, learners= or clients= with a count from 1 to 19'],
-  ['cluster broadcast acceptors=3 acceptors-max=2', 'expected proposers=,'],
-  ['cluster broadcast proposers=20', 'expected proposers=,'],
+  ['cluster broadcast replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to 19)'],
+  ['cluster broadcast acceptors=3 acceptors-max=2', 'expected proposers=N,'],
+  ['cluster broadcast proposers=20', 'expected proposers=N,'],
 ])('%s is refused', (line, reason) => expect(failure(line).startsWith(reason)).toBe(true));
 
 describe('wait', () => {
@@ -190,8 +190,10 @@ test('found brings a table in force, and nobody leads', () => {
     'a2 knows that configuration 0 of a1 a2 is active',
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
-  expect(failure(cluster, 'found p1 with a1')).toBe('p1 finds no quorum of acceptors to form a cluster');
-  expect(failure('cluster replicas=3', 'found r0')).toBe('"found" exists only in a broadcast');
+  expect(failure(cluster, 'found p1 with a1')).toBe(
+    'p1 cannot form a cluster: it does not reach a quorum of acceptors',
+  );
+  expect(failure('cluster replicas=3', 'found r0')).toBe('the command "found" exists only in a broadcast');
 });
 
 test('everything among some nodes leaves all else in flight', () => {

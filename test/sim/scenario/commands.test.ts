@@ -118,7 +118,7 @@ describe('a verdict', () => {
 
   test('says so where a message has no sender that is known', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'not everything is known: some reports are missing, and 2 other reports depend on them',
+      'not everything is known: some trace records are missing, and 2 other records depend on them',
     ]);
   });
 
@@ -285,12 +285,12 @@ describe('what cannot be done is refused with its line', () => {
     ['propose c6', 'expected "propose CLIENT value=VALUE"'],
     ['propose c6 value=x to=p9', 'no node is called "p9"'],
     ['open-decree next', 'expected "open-decree NUMBER"'],
-    ['cluster observers=5', 'expected proposers=, acceptors=, learners= or clients= with a count'],
+    ['cluster observers=5', 'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES'],
     ['cluster friends=5', 'expected names of up to 12 letters in friends=, found "5"'],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
-    ['cluster friends=Amy crash=Ben:before-send:promise:1', 'expected proposers=,'],
-    ['cluster crash=a2:now:promise:1', 'expected proposers=,'],
+    ['cluster friends=Amy crash=Ben:before-send:promise:1', 'expected proposers=N,'],
+    ['cluster crash=a2:now:promise:1', 'expected proposers=N,'],
   ])('%s', (command, reason) => {
     const { line, reason: told } = failure(command);
     expect(line).toBe(3);

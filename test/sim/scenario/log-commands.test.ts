@@ -46,7 +46,7 @@ describe('lead', () => {
   test('is refused where no quorum would follow', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 loses the pre-vote: no phase-1 quorum agrees that there is no leader',
+      'r0 loses the pre-vote: fewer than a phase-1 quorum agree to hold an election',
     );
     expect(failure('lead r3 with r1,r2')).toBe('r3 does not start an election');
     expect(failure('lead r7')).toMatch(/^no node is called "r7", expected one of r0, r1, r2, r3, c4$/);
