@@ -26,7 +26,7 @@ export class PlayPage {
     document.title = `${title} – paxos-tui`;
     elementById('title').textContent = 'Play Paxos by hand';
     elementById('teaches').textContent =
-      `You deliver every message between the friends. ${quorumSize} of the ${acceptorCount} are a quorum.`;
+      `You deliver every message between the friends. A quorum is ${quorumSize} of the ${acceptorCount}.`;
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
     elementById('actions').replaceChildren(
       create('b', { id: 'friend' }),
@@ -57,7 +57,7 @@ export class PlayPage {
         ],
         ['D', 'drop all messages of this type', () => this.#play(this.#chosenMessage?.dropSameTypeCommand)],
         ['p', 'propose a film as the selected friend', () => elementById('film').focus()],
-        ['n', 'start the next ballot of the selected friend', () => this.#playFriend('ballot')],
+        ['n', 'make the selected friend start a new ballot', () => this.#playFriend('ballot')],
         ['X', 'crash the selected friend', () => this.#playFriend('crash')],
         ['r', 'restart the selected friend from disk', () => this.#playFriend('restart')],
         ['y', 'show why this film was chosen', () => elementById('why').toggleAttribute('open')],

@@ -79,17 +79,17 @@ export class RunPage {
     return [
       ['. ArrowRight ArrowDown j', 'one event forward', () => this.go(this.#row + 1)],
       [', ArrowLeft ArrowUp k', 'one event back', () => this.go(this.#row - 1)],
-      ['}', 'forward to the next new leader, decision or fault', () => this.#goToMilestone(1)],
-      ['{', 'back to the previous new leader, decision or fault', () => this.#goToMilestone(-1)],
+      ['}', 'jump to the next leader change, decision or fault', () => this.#goToMilestone(1)],
+      ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
       ['g Home', 'to the first event', () => this.go(0)],
       ['G End', 'to the last event', () => this.go(this.#story.rows.length - 1)],
       ['m', 'replay from here, or pause', () => this.#replay()],
       ['h', 'hide what comes next, so that an audience can guess it', () => this.#hideFuture()],
       ['y', 'show why this value was decided', () => this.#toggleCertificate()],
       ['v', 'show the violated property and its evidence', () => this.#goToViolation()],
-      ['X', 'what if the selected node is killed now', () => this.#change('kill')],
-      ['r', 'what if the selected node is restarted now', () => this.#change('restart')],
-      ['l', 'what if the selected node is cut off now, or reconnected', () => this.#cutOffOrHeal()],
+      ['X', 'simulate killing the selected node at this event', () => this.#change('kill')],
+      ['r', 'simulate restarting the selected node at this event', () => this.#change('restart')],
+      ['l', 'simulate cutting off or reconnecting the selected node at this event', () => this.#cutOffOrHeal()],
       ['V', 'switch between the recorded run and your what-if run', () => this.#switchBranch()],
     ];
   }

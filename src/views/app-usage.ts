@@ -14,7 +14,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
-    { syntax: 'say TEXT', description: 'sends a message; so does any line that is not a command' },
+    { syntax: 'say TEXT', description: 'sends a message (as does any line that is not a command)' },
     { syntax: 'history COUNT', description: 'shows the latest messages (default: 10)' },
   ],
   bank: [
@@ -23,7 +23,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'deposit ACCOUNT AMOUNT', description: "adds money from the bank's vault" },
     { syntax: 'withdraw ACCOUNT AMOUNT', description: 'returns money to the vault' },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
-    { syntax: 'total', description: 'adds up all accounts and the vault; never changes' },
+    { syntax: 'total', description: 'adds up all accounts and the vault; the sum never changes' },
   ],
   register: [
     { syntax: 'read', description: 'reads the value' },

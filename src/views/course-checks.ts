@@ -76,7 +76,9 @@ function checkOnlyProposed(
     return {
       name,
       state: 'open',
-      text: `${orderedLineCount - unproposedValues.count} of ${orderedLineCount} learned values known to be proposed`,
+      text:
+        `${orderedLineCount - unproposedValues.count} of ${orderedLineCount} learned values are known to have been ` +
+        'proposed',
     };
   }
   return {

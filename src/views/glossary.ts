@@ -39,13 +39,14 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'header (the key d starts the next decree)',
+    screenLocation: 'header (press d to start the next decree)',
   },
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted; many books say "proposal number". 2.p1 is attempt 2 of proposer ' +
-      'p1, so no two proposers share a ballot; the higher attempt wins, and in a tie the higher proposer.',
+      'A numbered attempt to get a value accepted; many books say "proposal number". Ballot 2.p1 is attempt 2 of ' +
+      'proposer p1, so no two proposers share a ballot; the higher attempt number wins, and a tie goes to the higher ' +
+      'proposer.',
     screenLocation: 'node table, column ballot',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number',
   },
@@ -75,17 +76,17 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'promise',
     text:
-      'The answer of an acceptor to a prepare (phase 1): it will reject every lower ballot, even after a ' +
-      'crash. It also reports the last proposal that it accepted, so that a value that may already be chosen is ' +
-      'not overwritten.',
+      "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
+      'The promise also reports the last proposal that the acceptor accepted, so that a value that may already be ' +
+      'chosen is not overwritten.',
     screenLocation: 'node table, column promised',
   },
   {
     word: 'accept',
     text:
-      'The request of a proposer in phase 2 to accept a value: the one that the promises reported with the highest ' +
-      'ballot, or any value if they reported none. An acceptor accepts it (votes for it) unless it has promised a ' +
-      'higher ballot.',
+      "A proposer's request in phase 2 to accept (vote for) a value, which an acceptor does unless it has promised a " +
+      'higher ballot. The value must be the one that the promises reported with the highest ballot, or any value ' +
+      'if they reported none.',
     screenLocation: 'node table, column accepted',
   },
   {
@@ -160,8 +161,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'learner',
     text:
-      'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of ' +
-      'votes for the same ballot, since votes of different ballots prove nothing together.',
+      'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
+      'the same ballot, since votes from different ballots do not add up.',
     screenLocation: 'node table, l7 and others',
   },
   {
@@ -182,8 +183,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'slot',
     text:
-      'A numbered place for one command in a replicated log. An instance of Paxos chooses the command, perhaps in ' +
-      'several ballots, and replicas execute the slots in order.',
+      'A numbered place for one command in a replicated log. Each slot has its own instance of Paxos, which may need ' +
+      'several ballots to choose the command, and replicas execute the slots in order.',
     screenLocation: 'list of slots (press 4) of a replicated log',
     searchWords: 'difference between a ballot and a slot',
   },
@@ -207,8 +208,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data after a certain slot, which replaces all slots up to that one, so they can be deleted. A ' +
-      'replica that was down for a long time starts from a snapshot.',
+      'A copy of the data as of a certain slot, which lets a replica delete all slots up to that one. A replica that ' +
+      'was down for a long time starts from a snapshot.',
     screenLocation: 'event log of a cluster of replicas',
   },
   {
@@ -224,8 +225,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'linearizable',
     text:
-      'All clients see the commands as if one computer executed them one by one. So after a write has ended, no read ' +
-      'returns an older value.',
+      'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
+      'later read returns an older value.',
     screenLocation: 'list of properties (v)',
   },
   {
@@ -253,15 +254,15 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'violated',
     text:
-      'A property of Paxos did not hold, such as "only one value is decided". The key v shows the property and ' +
-      'the messages that prove the violation.',
+      'A property of Paxos did not hold, such as "only one value is decided". Press v to see the property and the ' +
+      'messages that prove the violation.',
     screenLocation: 'header',
   },
   {
     word: 'incarnation',
     text:
-      'A number that counts the starts of a node: each restart makes it one higher. Messages carry it, so that ' +
-      'nobody mistakes an old answer for a new one.',
+      'A number that counts how often a node has started: each restart adds one. Messages carry it, so that nobody ' +
+      'mistakes an old answer for a new one.',
     screenLocation: 'page of a node (Enter)',
   },
   {

@@ -97,7 +97,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'token-resend': 'got no answer and sends its token again',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'got no answer and sends its announcement again',
-  'start-query': 'has received no START and asks for it',
+  'start-query': 'has not received the START message and asks for it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',

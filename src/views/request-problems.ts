@@ -153,7 +153,7 @@ export function problemOfProposal(
 export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
-  if (workload?.type === 'load' && workload.outstanding < 1) return 'a load needs at least one operation at a time';
+  if (workload?.type === 'load' && workload.outstanding < 1) return 'a load must send at least one operation at a time';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 

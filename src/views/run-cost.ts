@@ -176,5 +176,5 @@ export function runCostLines({ messagesPerRequest, answers, shownByAll }: RunCos
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
   const spread = shownByAll === null ? '' : `; a new value was visible on all nodes after ${time(shownByAll)}`;
-  return `answers took ${time(answers)}${spread}; ${messagesPerRequest} messages between nodes per request`;
+  return `answers took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
 }

@@ -59,7 +59,7 @@ export function quorumWords(quorum: number, acceptors: number): string {
   if (quorumsIntersect({ phase1: quorum, phase2: quorum }, acceptors)) {
     return `${size}, and any two quorums have a member in common`;
   }
-  return `${size}, but two quorums may have no member in common: then each may choose its own value`;
+  return `${size}, but two quorums may have no member in common, so they could choose different values`;
 }
 
 const shownValuesMax = 3;

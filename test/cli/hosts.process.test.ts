@@ -77,7 +77,7 @@ test.skipIf(bridge === null).each(counts)(
     const replicas = hosts.map((_, id) => replica(id));
     await Promise.all(replicas.map((program) => program.waitFor(/all members are running/)));
     const watcher = at(count, '', 'attach', '--config', config, '--key', key, '--app', 'kv', '--headless');
-    await Promise.all(hosts.map((_, id) => watcher.waitFor(new RegExp(` r${id} +now reports to the dashboard`))));
+    await Promise.all(hosts.map((_, id) => watcher.waitFor(new RegExp(` r${id} +is now connected to the dashboard`))));
     expect(replicas[0]?.stdout()).toContain(`listens on ${hosts[0]?.address}:10000`);
     const long = 'x'.repeat(7_000);
     expect(await asked(1, `put a 1\\nput long ${long}\\nget a\\n`)).toBe('ok\nok\n1\n');
@@ -105,7 +105,7 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[2]?.waitFor(/was refused: other key; start all replicas and clients with the same --key/);
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
     await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);
-    expect(stranger.stdout()).not.toContain('now reports to the dashboard');
+    expect(stranger.stdout()).not.toContain('is now connected to the dashboard');
     expect(watcher.stdout()).not.toMatch(/VIOLATED/);
   },
 );

@@ -33,8 +33,8 @@ describe('the walk through a scenario is printed', () => {
     const { code, stdout } = await runHere('play', scenario);
     expect(await runHere('play', 'one-value-is-chosen')).toMatchObject({ code, stdout });
     expect(code).toBe(0);
-    expect(stdout.replace(/\s+/g, ' ')).toContain(
-      'a quorum, have accepted it in the same ballot: from this moment x is CHOSEN, for good',
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(
+      /A quorum \([^)]+\) has accepted it in the same ballot: from this moment x is CHOSEN, for good/,
     );
     expect(stdout).toMatch(/Safety holds: no property was violated\.\n$/);
   });

@@ -102,7 +102,9 @@ describe('keys', () => {
     for (const key of ['X', 'z', 'p', 'd', 'L', '+', 'K']) {
       const { state, commands } = press1(at(100), key);
       expect(commands).toEqual([]);
-      expect(state.notice?.text).toBe('Event 100 is in the past and cannot be changed: press E to return to now.');
+      expect(state.notice?.text).toBe(
+        'Event 100 is in the past and cannot be changed: press E to return to the present.',
+      );
     }
     expect(press1(run, 'X', simulated).commands).toMatchObject([{ request: { type: 'kill' } }]);
   });
@@ -160,7 +162,7 @@ describe('commands', () => {
     ['step back', 'Expected a number of events, as in "step 100".'],
     ['stop clock', 'The clock is stopped already.'],
     ['now then', '"then" is not understood.'],
-    ['kill a3', 'Event 100 is in the past and cannot be changed: press E to return to now.'],
+    ['kill a3', 'Event 100 is in the past and cannot be changed: press E to return to the present.'],
   ])('%s is refused', (text, reason) => {
     expect(parse(text)).toMatchObject({
       ok: false,

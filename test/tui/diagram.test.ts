@@ -180,7 +180,7 @@ test('what came too fast to be drawn is drawn once nothing comes for a second', 
   paneOf(store);
   feed.addRecords(records.slice(50));
   feed.finish();
-  expect(paneOf(store).join('\n')).toContain('events not drawn, since too many came at once');
+  expect(paneOf(store).join('\n')).toContain('events not drawn, because too many arrived at once');
   for (const nowMs of [1_000, 2_000, 3_000]) {
     store.dispatch({ type: 'tick', nowMs });
     paneOf(store);

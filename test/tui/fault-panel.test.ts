@@ -46,9 +46,7 @@ describe('the panel', () => {
     expect(pointedAt(run)).toBe('delay 80 ms on all links (at full pace)');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
-    expect(run.press('x').notice).toBe(
-      'To remove a fault, select it in the upper list, which shows the faults in force.',
-    );
+    expect(run.press('x').notice).toBe('Only a fault that is in force can be removed. Select one in the upper list.');
   });
 
   test('the choice stays on its line where another comes before it', () => {
@@ -158,7 +156,7 @@ describe('the panel offers', () => {
     const run = new FaultyRun();
     run.command('loss 20%').press('B');
     const facts = { ...run.facts, ...(how === 'recorded' ? { kind: 'recorded' as const } : { mayControl: false }) };
-    const said = how === 'recorded' ? 'This is a recording' : 'This dashboard can only watch';
+    const said = how === 'recorded' ? 'This is a recording' : 'You can only watch';
     for (const key of ['enter', 'x', 'U']) expect(run.refusalOf(key, facts)).toContain(said);
     run.press('h');
     for (const key of ['enter', 'x', 'd', 'a']) expect(run.refusalOf(key, facts)).toContain(said);

@@ -114,8 +114,8 @@ describe('what is wrong is said in one sentence', () => {
       'There is no node a9. Choose from p0 to p1, a2 to a4, l5, c6, proposers, acceptors, learners, clients.',
     ],
     ['loss 20% acceptor -> p0', 'There is no node acceptor; did you mean acceptors?'],
-    ['loss 20% -> a3', 'The sender is missing before ->; "all" means every node.'],
-    ['loss 20% p0 ->', 'The receiver is missing after ->; "all" means every node.'],
+    ['loss 20% -> a3', 'Name a sender before "->", or write "all" for every node.'],
+    ['loss 20% p0 ->', 'Name a receiver after "->", or write "all" for every node.'],
     ['loss 20% p0 -> a3 -> a4', 'Expected a node, found "->".'],
     ['loss 20% of promis', 'There is no message type promis; did you mean promise?'],
     ['loss 20% of', 'Expected a message type after "of", such as promise.'],
@@ -125,7 +125,7 @@ describe('what is wrong is said in one sentence', () => {
     ['cut', 'Cut what? Write "cut p0 -> a3", or "cut a4".'],
     [
       'cut p0 -> a3 of promise',
-      'A cut stops messages of all types. For one type, write "loss 100% FROM -> TO of TYPE".',
+      'A cut stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
     ],
     ['hold promis a3 -> p0', 'There is no message type promis; did you mean promise?'],
     ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".'],
@@ -133,7 +133,10 @@ describe('what is wrong is said in one sentence', () => {
     ['crash a3', 'Crash at which point? Choose from before-persist, torn, after-persist, before-send.'],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],
-    ['crash a3 torn accept 0', 'Expected a number (1 for the first such message, 2 for the second), found "0".'],
+    [
+      'crash a3 torn accept 0',
+      'Expected a number (1 for the next message of this type, 2 for the one after), found "0".',
+    ],
     ['lie', 'Which node? Write "lie p0".'],
     ['lie a3 a4', '"a4" is not understood.'],
   ])('%s', (text, reason) => {

@@ -92,5 +92,7 @@ test('only programs that run are asked to be killed, and the diagram offers what
   const drawn = press(state, facts, '5').state;
   expect(screenOf(drawn, feed, facts).join('\n')).toContain('f filter, such as n0 or text from a message');
   const warnings = press(drawn, facts, 'e').state;
-  expect(screenOf(warnings, feed, facts).join('\n')).toContain('no row at level warning or above; e changes the level');
+  expect(screenOf(warnings, feed, facts).join('\n')).toContain(
+    'no row at level warning or above; press e to change it',
+  );
 });

@@ -39,7 +39,7 @@ describe('why a slot was decided', () => {
 
   test.each([
     ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'c4 does not execute slots. Press 4'],
-    ['nobody', stateAt(100, 30), ['y'], 'No node is selected. Press 4 for the list of slots'],
+    ['nobody', stateAt(100, 30), ['y'], 'No node is selected. Press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);
   });
@@ -60,7 +60,9 @@ describe('why a slot was decided', () => {
     const { preset } = facts.cluster;
     if (preset === null) expect.fail('a run without a preset');
     const terse = { ...facts, cluster: { ...facts.cluster, preset: { ...preset, trace: 'decisions' as const } } };
-    expect(press(stateAt(100, 30), terse, '4', 'y').state.notice?.text).toContain('this run does not record each step');
+    expect(press(stateAt(100, 30), terse, '4', 'y').state.notice?.text).toContain(
+      "this run does not record the nodes' steps",
+    );
   });
 });
 

@@ -302,7 +302,7 @@ describe('a load', () => {
   });
 
   test.each([
-    ['load r1', 'r1 is not a client: only clients can start a load.'],
+    ['load r1', 'r1 is not a client: only clients can generate load.'],
     ['load 0', 'The number of pending operations per client must be 1 to 10000, not 0.'],
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     ['load much', '"much" is not understood: write a load as load [100] [64b] [20%] [CLIENT] or load off.'],

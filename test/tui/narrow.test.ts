@@ -73,9 +73,9 @@ test('a log without a line says what hides them all', async () => {
     const state = stateAt(80, 24);
     return screenOf({ ...state, eventLog: { ...state.eventLog, ...log } }, feed).join('\n');
   };
-  expect(said({ level: 'error' })).toContain('no line at level error; e changes the level');
+  expect(said({ level: 'error' })).toContain('no line at level error; press e to change it');
   expect(said({ filter: 'no such text' })).toContain('no line contains "no such text"; Esc clears the filter');
-  expect(said({})).not.toMatch(/; (?:e changes|Esc clears)/);
+  expect(said({})).not.toMatch(/; (?:press e to change|Esc clears)/);
 });
 
 test('typed text with wide characters fits beside its prompt, wherever the cursor is', async () => {

@@ -162,7 +162,7 @@ describe('keys', () => {
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
     expect(hand.notice).toBe(
-      'You have left the scenario. Enter delivers a message; u undoes your moves to return to the scenario.',
+      'You have left the scenario. Press u to undo your moves and return to it, or Enter to deliver a message.',
     );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });

@@ -279,7 +279,7 @@ describe('leaving', () => {
     expect(press(run, facts, 'q', 'esc').state.overlay).toBeNull();
     expect(press(run, facts, '?', 'esc').state.overlay).toBeNull();
     expect(press(run, facts, 'esc', 'esc', 'esc').commands).toEqual([]);
-    expect(press(run, facts, 'esc').state.notice?.text).toBe('P goes to the home screen.');
+    expect(press(run, facts, 'esc').state.notice?.text).toBe('Press P to go to the home screen.');
   });
 
   test('Esc closes and clears, and leaves no recording: P does', () => {
@@ -306,13 +306,13 @@ describe('leaving', () => {
     Object.defineProperty(events, 'total', { value: 1_000_000 });
     expect(press(run, { ...recorded, events }, 'esc')).toMatchObject({
       commands: [],
-      state: { notice: { text: 'P goes to the home screen.' } },
+      state: { notice: { text: 'Press P to go to the home screen.' } },
     });
     expect(press({ ...run, atEvent: 5 }, recorded, 'esc')).toMatchObject({
       commands: [],
       state: {
         atEvent: 5,
-        notice: { text: expect.stringMatching(/^E returns to the end; P goes to the home screen/) },
+        notice: { text: expect.stringMatching(/^Press E to return to the end\. Press P to go to the home screen/) },
       },
     });
   });
@@ -359,7 +359,7 @@ describe('a run that cannot be controlled', () => {
 test('where people start the nodes, they are told to start the client that p needs', () => {
   const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
   const said = press(run, { ...facts, cluster }, 'p').state.notice?.text;
-  expect(said).toBe('There is no client that could propose: start one in another terminal.');
+  expect(said).toBe('Proposing needs a client: start one in another terminal.');
 });
 
 describe('the home', () => {
@@ -413,7 +413,7 @@ describe('the home', () => {
       const { state, commands } = press(list, facts, ':', ...[...text], 'enter');
       expect(commands).toEqual([]);
       expect(state.overlay).toMatchObject({
-        problem: expect.stringMatching(/^"--.* is not understood; the options are --sim/),
+        problem: expect.stringMatching(/^Invalid option "--.*\. Valid examples: --sim/),
       });
     },
   );

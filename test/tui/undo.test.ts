@@ -149,7 +149,7 @@ test('honest, spare and undo are refused where there is nothing of the kind', ()
     ['spare a2', 'a2 has no planned crash.'],
     ['undo', 'There is nothing to undo: you have set no fault from this dashboard.'],
     ['release all', 'Nothing is held.'],
-    ['release a2', 'Write "release all". To release messages one at a time, press h.'],
+    ['release a2', 'Type "release all", or press h to release messages one at a time.'],
     ['heal now', '"now" is not understood.'],
     ['los 20%', '"los" is not a command; did you mean loss?'],
   ]) {

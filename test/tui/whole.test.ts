@@ -63,9 +63,11 @@ describe('behind :', () => {
   };
 
   test('stand examples of what means something where one is', () => {
-    expect(adviceOn('')).toBe('Try kill p0, pause p0 or faults; Tab completes, ? lists all.');
-    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(/^Try run2, sim duel, play case-1 or tour;/);
-    expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Try filter decided, search chosen/);
+    expect(adviceOn('')).toBe('Try "kill p0", "pause p0" or "faults"; Tab completes, ? lists all.');
+    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(
+      /^Try "run2", "sim duel", "play case-1" or "tour";/,
+    );
+    expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Try "filter decided" or "export svg"/);
   });
 
   test('stands what may come next, and nodes only where one is meant', () => {
@@ -97,7 +99,7 @@ describe('behind :', () => {
     expect(attach(true, 'ws://one').commands).toEqual([{ type: 'open', to: { type: 'cluster', url: 'ws://one' } }]);
     expect(attach(true, 'ws://one', 'ws://two').commands).toEqual([]);
     const { overlay } = attach(true).state;
-    expect(overlay?.type === 'input' && overlay.problem).toBe('You have no other running cluster.');
+    expect(overlay?.type === 'input' && overlay.problem).toBe('You have no other cluster running.');
   });
 });
 

@@ -58,7 +58,7 @@ test('a load is for clients of a log', () => {
   expect(problem(ofLog, null, load)).toBeNull();
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
-  expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe('a load needs at least one operation at a time');
+  expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe('a load must send at least one operation at a time');
   expect(problem(ofDecrees, null, load)).toBe('a load needs a replicated log, but this cluster decides single values');
 });
 

@@ -145,7 +145,7 @@ describe('the three checks', () => {
 
   test('a value that nobody submitted so often is open while its report may come, and fails at the end', () => {
     const run = new Run().submits('7').prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
-    expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values known to be proposed)');
+    expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values are known to have been proposed)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('open');
     expect(run.ends().checks[1]).toBe('only proposed: Failed (1 value too many, such as "7")');
     expect(learnedExpectationState(run.view, 1000, 1000).state).toBe('failed');

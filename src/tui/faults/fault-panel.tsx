@@ -179,7 +179,7 @@ export const faultKinds: readonly FaultKindRow[] = [
     'Messages between groups of nodes are lost.',
     ({ partitionSides }) => `partition ${partitionSides}`,
   ),
-  faultKindRow('hold', 'Messages wait until you deliver them; h lists them.', ({ replyText }) => `hold ${replyText}`),
+  faultKindRow('hold', 'Messages wait for you to deliver them (press h).', ({ replyText }) => `hold ${replyText}`),
   ...crashKinds,
   faultKindRow(
     'wiped disk',

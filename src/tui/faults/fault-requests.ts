@@ -140,7 +140,7 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
 }
 
 export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
-  const waiting = facts.heldMessages.length === 0 ? '' : ' Held messages are still waiting: press h.';
+  const waiting = facts.heldMessages.length === 0 ? '' : ' Some messages are still held: press h to see them.';
   const done = `All network faults have ended.${waiting}`;
   return setNetworkFaults(expectedNetworkFaults(state, facts), { rules: [], groups: [] }, done, 'healing everything');
 }
@@ -276,7 +276,7 @@ export function parseFaultCommand(
   switch (verb) {
     case 'release':
       if (words.join(' ') !== 'all')
-        return requestRejected('Write "release all". To release messages one at a time, press h.');
+        return requestRejected('Type "release all", or press h to release messages one at a time.');
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')
         : parsedCommands(deliverHeldMessages(facts));

@@ -280,7 +280,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.state === 'holds' && isVerdictLate(facts)) {
-    const text = `${verdict.pending} events are not checked yet: waiting for earlier events from some nodes`;
+    const text = `${verdict.pending} events are not checked yet: some nodes have yet to report earlier events`;
     return { text, look: looks.warn, isUrgent: true };
   }
   if (facts.viewedEvent !== null) {

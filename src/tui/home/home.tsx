@@ -23,7 +23,7 @@ const homeIntroText = 'Learn how computers agree even if some crash. New here? O
 
 /** The hint for each quality of search result: a close match, a near match, or no match. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
-  close: 'The best answer comes first. Enter shows it step by step.',
+  close: 'The best answer comes first. Press Enter to see it step by step.',
   near: 'These answers match only some of your words. The closest match comes first.',
   none: 'Nothing matches your search. Does one of these questions help?',
 };
@@ -150,7 +150,7 @@ const sectionSummaries: { readonly [name in SectionName]: string } = {
   Run: 'clusters',
   'Play by hand': '',
   'Break it': 'broken versions of Paxos, each with a run that fails',
-  Scenarios: 'short runs, each of which shows one rule step by step',
+  Scenarios: 'short runs that each show one rule, step by step',
   'Running now': '',
   'Saved here': '',
   Recordings: '',

@@ -127,7 +127,7 @@ function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTa
     else if (word === '--set' && /^[\w.-]+=./.test(value)) set.push(value);
     else
       return requestRejected(
-        `"${option}" is not understood; the options are --sim, --seed 6, --pace fast and --set loss=20%.`,
+        `Invalid option "${option}". Valid examples: --sim, --seed 6, --pace fast, --set loss=20%.`,
       );
   }
   return go({ type: 'preset', name, isSimulated, ...(set.length === 0 ? {} : { set }) });
@@ -143,7 +143,7 @@ function attachToOwnCluster(
   if (first === undefined) {
     return requestRejected(
       isLoaded
-        ? 'You have no other running cluster.'
+        ? 'You have no other cluster running.'
         : 'Which cluster? The home screen (P) lists your running clusters.',
     );
   }

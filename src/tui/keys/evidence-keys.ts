@@ -17,7 +17,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'leave the evidence of a violation and show the run as it was at the selected event',
+        label: 'close the evidence and show the run as it was at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -66,7 +66,7 @@ export const violationKey: KeySection = {
       whyUnavailable: (_state, { verdict, playState }) => {
         if (verdict.violationCount === 0) return 'No property was violated.';
         const isHidden = playState !== null && playState.verdict.state !== 'violated';
-        return isHidden ? 'The friends break one rule of Paxos, but it has done no harm yet.' : null;
+        return isHidden ? 'The friends are breaking a rule of Paxos, but no harm has been done yet.' : null;
       },
     },
   ],
@@ -87,7 +87,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (unavailableReasons.whyNoCertificate !== null) return unavailableReasons.whyNoCertificate;
   const isOfSlots = openDecree(facts) === null;
   if (isOfSlots && (facts.cluster.preset?.trace ?? 'steps') !== 'steps') {
-    return 'Cannot show why: this run does not record each step of the nodes. Start it with --set trace=steps.';
+    return "Cannot explain decisions: this run does not record the nodes' steps. Start it with --set trace=steps.";
   }
   if (state.overlay?.type === 'violation') return null;
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
@@ -165,8 +165,9 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   }
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
-  if (node === null) return 'No node is selected. Press 4 for the list of slots, then y.';
-  if (node.replica === null) return `${node.label} does not execute slots. Press 4 for the list of slots, then y.`;
+  if (node === null) return 'No node is selected. Press 4 to list the slots, then y to explain one.';
+  if (node.replica === null)
+    return `${node.label} does not execute slots. Press 4 to list the slots, then y to explain one.`;
   return `${node.label} has executed no slot yet${atThisEventText(facts)}.`;
 }
 

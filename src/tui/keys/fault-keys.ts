@@ -30,7 +30,7 @@ const mayRemoveFault: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenFaultItem(state, facts)?.type === 'in-force'
     ? null
-    : 'To remove a fault, select it in the upper list, which shows the faults in force.';
+    : 'Only a fault that is in force can be removed. Select one in the upper list.';
 };
 
 const mayReleaseMessages: Permission = (state, facts) => {
@@ -57,14 +57,14 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'enter',
         hint: 'add or change',
-        label: 'add the chosen fault, or change it if it is in force',
+        label: 'add the selected fault, or change it if it is already in force',
         effect: addOrChangeFault,
         whyUnavailable: mayControl,
       },
       {
         keys: 'x backspace',
         hint: 'remove',
-        label: 'remove the chosen fault',
+        label: 'remove the selected fault',
         effect: removeChosenFault,
         whyUnavailable: mayRemoveFault,
       },

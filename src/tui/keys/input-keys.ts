@@ -174,7 +174,7 @@ const lossForm = (
 ): InputForm => ({
   prompt,
   hint: (_text, state, facts) =>
-    `Write 20% or 0.2, or 0 to end the loss. Current loss: ${formatRatio(ratioNow(state, facts))}.`,
+    `Type a rate such as 20% or 0.2, or 0 for no loss. Current loss: ${formatRatio(ratioNow(state, facts))}.`,
   parse(text, state, facts) {
     const ratio = parseRatio(text);
     return ratio === null
@@ -200,7 +200,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   search: {
     prompt: () => 'Search:',
-    hint: () => 'Enter searches; then n goes to older matches, N to newer ones.',
+    hint: () => 'Press Enter to search, then n for older matches or N for newer ones.',
     parse: parseSearch,
   },
   'node-loss': lossForm(
@@ -243,10 +243,10 @@ function commandExamples(state: State, facts: RunFacts): string {
   const node = (nodeOf(facts, state.selected) ?? nodesOf(facts)[0])?.label ?? 'a4';
   const examples =
     state.screen === 'home'
-      ? 'run2, sim duel, play case-1 or tour'
+      ? '"run2", "sim duel", "play case-1" or "tour"'
       : facts.mayControl && facts.endReason === null
-        ? `kill ${node}, pause ${node} or faults`
-        : 'filter decided, search chosen or export svg';
+        ? `"kill ${node}", "pause ${node}" or "faults"`
+        : '"filter decided" or "export svg"';
   return `Try ${examples}; Tab completes, ? lists all.`;
 }
 

@@ -89,8 +89,11 @@ export const mayControl: Permission = (state, facts) => {
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {
     const other = facts.clockState === null ? '' : 'press A to start a new branch here, or ';
-    return `Event ${facts.viewedEvent.event} is in the past and cannot be changed: ${other}press E to return to now.`;
+    return (
+      `Event ${facts.viewedEvent.event} is in the past and cannot be changed: ${other}press E to return to the ` +
+      'present.'
+    );
   }
   if (facts.endReason !== null) return 'The run is over.';
-  return facts.mayControl ? null : 'This dashboard can only watch: it attached with a read-only address.';
+  return facts.mayControl ? null : 'You can only watch: this dashboard was attached with a read-only address.';
 };

@@ -38,7 +38,7 @@ export const diagramKeys: KeySection = {
       keys: '5',
       hint: 'diagram',
       currentHint: (state) => (isDiagramFocused(state) ? 'log and messages' : null),
-      label: 'show who sends what to whom in a diagram that replaces the log; press again to close it',
+      label: 'replace the log with a diagram of who sends what to whom; press again to close it',
       effect: toggleDiagram,
     },
     {
@@ -123,7 +123,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'f',
         hint: 'filter',
-        label: 'filter lines by text; in the diagram also by node, ballot or slot, such as a4 1.p2 or slot 3',
+        label: 'filter lines by text; in the diagram also by node, ballot or slot, such as "a4 1.p2" or "slot 3"',
         effect: ask('filter'),
       },
       {
@@ -160,7 +160,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'e',
         hint: 'level',
-        label: 'change the lowest level shown: info, warning, error, debug',
+        label: 'change the minimum log level: info, warning, error, debug',
         effect: (state) => transitionTo(withEventLogSettings(state, { level: nextLogLevel(state.eventLog.level) })),
       },
       {
@@ -178,7 +178,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'ctrl-s',
         hint: 'save',
-        label: 'save the log to a file; with a filter, only the shown lines',
+        label: 'save the log to a file (only the matching lines if a filter is set)',
         effect: perform({ type: 'save' }),
       },
     ],

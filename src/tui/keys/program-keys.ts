@@ -18,7 +18,7 @@ import { interruptDashboard, quitDashboard } from './run-keys.js';
 import { goToEvent } from './time-keys.js';
 
 const mayOpenChosenEntry: Permission = (state) =>
-  chosenEntry(state.home) === undefined ? 'No line is selected. Esc clears the filter.' : null;
+  chosenEntry(state.home) === undefined ? 'No line is selected. Press Esc to clear the filter.' : null;
 
 const maySimulateChosenEntry: Permission = (state, facts) => {
   const refusal = mayOpenChosenEntry(state, facts);
@@ -35,18 +35,18 @@ export const homeKeys: KeySection = {
     {
       keys: 'enter',
       hint: 'open',
-      label: 'open the chosen entry',
+      label: 'open the selected entry',
       effect: (state) => openChosenEntry(state, false),
       whyUnavailable: mayOpenChosenEntry,
     },
     {
       keys: 's',
       hint: 'simulate',
-      label: 'open the chosen preset as a simulation: virtual time, no processes',
+      label: 'open the selected preset as a simulation: virtual time, no processes',
       effect: (state) => openChosenEntry(state, true),
       whyUnavailable: maySimulateChosenEntry,
     },
-    { keys: '/ f', hint: 'search', label: 'show only entries with these words', effect: ask('home-filter') },
+    { keys: '/ f', hint: 'search', label: 'search the entries by keyword', effect: ask('home-filter') },
     {
       keys: 'tab right',
       hint: 'next section',
@@ -83,7 +83,7 @@ export const programKeys: readonly KeySection[] = [
       {
         keys: ':',
         hint: 'command',
-        label: 'type a command, such as kill a4 or cut p0 -> a3',
+        label: 'type a command, such as "kill a4" or "cut p0 -> a3"',
         effect: ask('command'),
       },
     ],
@@ -92,7 +92,7 @@ export const programKeys: readonly KeySection[] = [
     heading: 'Program',
     scopes: ['home', 'run', 'play', 'pages', 'faults', 'held'],
     rows: [
-      { keys: 'M', label: 'turn mouse control on (scroll, click) or off (select text)', effect: toggleMouse },
+      { keys: 'M', label: 'turn mouse control on (to scroll and click) or off (to select text)', effect: toggleMouse },
       {
         keys: 'q',
         hint: 'quit',
@@ -120,8 +120,8 @@ export const programKeys: readonly KeySection[] = [
       {
         keys: 'enter',
         label:
-          'close the page; for a log line or message, also show the run as it was at that event; ' +
-          'for a violation, show the events that prove it',
+          'close the page; if it shows a log line or message, go to that event; ' +
+          'if it shows a violation, show the events that prove it',
         effect: leavePage,
       },
     ],
@@ -134,7 +134,7 @@ export const programKeys: readonly KeySection[] = [
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },
       {
         keys: 'ctrl-z',
-        label: 'suspend the program and its nodes; fg resumes them',
+        label: 'suspend the program and its nodes; type "fg" in the shell to resume',
         effect: perform({ type: 'suspend' }),
       },
     ],
@@ -145,7 +145,7 @@ function toggleMouse(state: State): Transition {
   const isOn = !state.isMouseEnabled;
   const text = isOn
     ? 'The wheel scrolls, a click selects, a second click opens. To select text with the mouse, press M again.'
-    : 'The mouse selects text again.';
+    : 'You can select text with the mouse again.';
   return transitionTo({ ...withFooterNotice(state, text, 'info'), isMouseEnabled: isOn }, { type: 'mouse', isOn });
 }
 
@@ -186,7 +186,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (![eventLog, messages, diagram, slots].every(({ follow }) => follow)) return transitionTo(followAllPanes(state));
   if (state.screen !== 'run') return transitionTo(state);
   if (diagram.isShown) return transitionTo(withoutDiagram(state));
-  const end = facts.kind === 'recorded' ? 'the end' : 'now';
-  const text = `${state.atEvent === null ? '' : `E returns to ${end}; `}P goes to the home screen.`;
+  const end = facts.kind === 'recorded' ? 'the end' : 'the present';
+  const text = `${state.atEvent === null ? '' : `Press E to return to ${end}. `}Press P to go to the home screen.`;
   return transitionTo(withFooterNotice(state, text, 'info'));
 }

@@ -27,12 +27,12 @@ const mayPropose: Permission = (state, facts) => {
   const clients = [...facts.cluster.nodes.values()].filter((node) => node.roles.includes('client'));
   if (clients.length === 0) {
     return facts.cluster.isManuallyStarted
-      ? 'There is no client that could propose: start one in another terminal.'
-      : 'This preset has no client that could propose.';
+      ? 'Proposing needs a client: start one in another terminal.'
+      : 'Proposing needs a client, and this preset has none.';
   }
   return clients.some((node) => node.processState === 'up')
     ? null
-    : 'No client is running, so nobody can propose: restart one with r.';
+    : 'No client is running, so nobody can propose. Select one and press r to restart.';
 };
 
 const mayToggleLoad: Permission = (state, facts) => {
@@ -89,7 +89,7 @@ export const runKeys: KeySection = {
     {
       keys: 'b',
       hint: 'load',
-      label: 'start or stop generating load: all clients of a replicated log keep sending operations',
+      label: 'start or stop a load, in which all clients keep sending operations (replicated log only)',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
     },
@@ -155,7 +155,7 @@ export const runKeys: KeySection = {
     {
       keys: 'W',
       hint: 'keep',
-      label: 'write the recording of this run to a file; :export and :save write other formats',
+      label: 'save the recording of this run to a file; for other formats, type :export or :save',
       effect: perform({ type: 'keep', saveRequest: { what: 'recording', file: null } }),
       whyUnavailable: requiresOpenRun,
     },
@@ -265,7 +265,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
 function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCommand): Transition {
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
-    return { state: withFooterNotice(state, 'To leave a lecture, quit with q.', 'info'), commands: [] };
+    return { state: withFooterNotice(state, 'To leave a lecture, press q to quit.', 'info'), commands: [] };
   // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about
   // unsaved moves when they open something else.
   const isLost =

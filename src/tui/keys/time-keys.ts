@@ -49,15 +49,15 @@ const mayGoToMilestone =
     if (refusal !== null) return refusal;
     if (facts.events.nextMilestone(currentEvent(state, facts), direction) !== null) return null;
     return direction === 1
-      ? 'No new leader, decision or fault comes after this event.'
-      : 'No leader, decision or fault comes before this event.';
+      ? 'There is no leader change, decision or fault after this event.'
+      : 'There is no leader change, decision or fault before this event.';
   };
 
 const mayBranch: Permission = (state, facts) => {
   const refusal = maySeek(state, facts);
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
-    return 'Only a simulation can branch: on the home screen, s opens a preset as a simulation.';
+    return 'Only a simulation can branch. To start one, select a preset on the home screen and press s.';
   return state.atEvent === null
     ? 'First go back to an earlier event with "," or "{". Then press A to branch from it.'
     : null;
@@ -81,7 +81,7 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'step',
-      label: 'one event forward; a stopped simulation runs one more event',
+      label: 'one event forward; in a stopped simulation, run one more event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
@@ -106,7 +106,7 @@ export const timeKeys: KeySection = {
     {
       keys: '}',
       hint: 'next moment',
-      label: 'forward to the next new leader, decision or fault',
+      label: 'jump to the next leader change, decision or fault',
       effect: goToMilestone(1),
       whyUnavailable: mayGoToMilestone(1),
     },
@@ -127,7 +127,7 @@ export const timeKeys: KeySection = {
     },
     {
       keys: '{',
-      label: 'back to the previous new leader, decision or fault',
+      label: 'jump to the previous leader change, decision or fault',
       effect: goToMilestone(-1),
       whyUnavailable: mayGoToMilestone(-1),
     },
@@ -323,12 +323,13 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     const reason = `No slot, ballot, leader, crash or fault matches "${text}".`;
     return requestRejected(
-      `${reason} In a run this long, only the first events are searched for text. Try a time such as 2.0s.`,
+      `${reason} This run is so long that only its first events are searched for text. Try a time such as 2.0s.`,
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
   const found = find((atEvent ?? 0) - events.discarded) ?? find(0);
-  if (found === null) return requestRejected(`Nothing in this run matches "${text}": expected ${momentExamples}.`);
+  if (found === null)
+    return requestRejected(`Nothing in this run matches "${text}". Try something like ${momentExamples}.`);
   return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
 }
 

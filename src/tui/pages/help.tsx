@@ -74,11 +74,14 @@ export type HelpLine = {
 const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
-    text: 'diagram: the node that acts; a message that arrived (several messages are shown as a number)',
+    text: 'diagram: the node that acts; a message that arrived (if several arrived, their number is shown)',
     hint: 'arrows',
   },
   { keys: '▷ ✕', text: 'diagram: a message in flight; a message that was lost or refused', hint: 'arrows' },
-  { keys: '○', text: 'diagram, last line: a node that waits for a timer, with its longest possible wait' },
+  {
+    keys: '○',
+    text: 'diagram, last line: a node that is waiting for a timer, and the longest that it may have to wait',
+  },
   { keys: '░ ┊', text: 'diagram: a node that is down; a node that is paused' },
   { keys: '═══', text: 'diagram: a value was chosen, or the leader changed' },
 ];
@@ -89,7 +92,10 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
   { keys: '-', text: 'the process has not started yet: the preset starts it later' },
-  { keys: '?', text: 'the node has reported nothing yet; in "acceptor?": the node does not know its role yet' },
+  {
+    keys: '?',
+    text: 'the node has reported nothing yet; after a role, as in "acceptor?", it does not know its role yet',
+  },
   { keys: 'in, out', text: 'messages that the node received and sent' },
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
   {
@@ -102,7 +108,9 @@ const symbolHelp: readonly HelpLine[] = [
   ...diagramHelp,
   {
     keys: 'known, top',
-    text: 'broadcast: the acceptor knows all decisions below slot "known", and accepted nothing from slot "top" on',
+    text:
+      'broadcast: two slot numbers; the acceptor knows all decisions below "known", and has accepted nothing at or ' +
+      'above "top"',
   },
   { keys: 'same order', text: 'course check: all learners print the same lines in the same order' },
   { keys: 'only proposed', text: 'course check: learners print only what was submitted, and nothing twice' },
@@ -111,17 +119,17 @@ const symbolHelp: readonly HelpLine[] = [
 
 const commandWordHelp: readonly HelpLine[] = [
   { keys: 'NODE, FROM, TO', text: 'nodes (a3 a4), a role (acceptors), or all' },
-  { keys: 'TYPE', text: 'one or more types of messages, such as promise accept' },
+  { keys: 'TYPE', text: 'one or more message types, such as "promise accept"' },
   {
     keys: 'burst',
     text: 'lose messages in bursts; "burst 5% leave 25%": 5% chance per message that a burst starts, 25% that it ends',
   },
-  { keys: 'mend, heal', text: 'mend repairs one cut link; heal ends all network faults' },
-  { keys: 'hold, release', text: 'hold makes messages wait; release delivers them' },
-  { keys: 'crash, spare', text: 'crash schedules a crash at a step of the protocol; spare cancels it' },
+  { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
+  { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
+  { keys: 'crash, spare', text: '"crash" schedules a crash at a step of the protocol; "spare" cancels it' },
   {
     keys: 'lie, honest',
-    text: 'lie makes a disk lose data in a crash although it reported the data as durable; honest ends this fault',
+    text: '"lie" makes a disk confirm writes but lose them in a crash; "honest" ends this fault',
   },
   { keys: 'before-persist', text: 'crash before the node has written its new state to disk' },
   { keys: 'torn', text: 'crash when the node has written only part of its new state to disk' },

@@ -132,9 +132,9 @@ function violationPage(facts: RunFacts, index: number): Page {
         pageRow('', evidenceSourceText(each, facts)),
         pageRow('', ''),
       ]),
-      pageRow('moment', 'Enter shows these events in the diagram'),
+      pageRow('moment', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null
-        ? [pageRow('decided', 'y shows how the value was decided, or compares the two decided values')]
+        ? [pageRow('decided', 'press y to see how the value was decided, or to compare the two values')]
         : []),
     ],
   };
@@ -274,7 +274,7 @@ function unknownSlotLines(slot: Slot, { slots }: RunFacts): readonly string[] {
   }
   return [
     slotPageRow('state', 'a gap: no node has mentioned this slot, but later slots are in use'),
-    slotPageRow('', 'replicas execute no later slot until this one is decided, perhaps as a no-op'),
+    slotPageRow('', 'later slots cannot be executed until this one is decided, perhaps as a no-op'),
   ];
 }
 
@@ -313,7 +313,7 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   const { decision, firstSeenAtMs } = view;
   const word = slotState(view, facts);
   if (word === 'chosen') return 'chosen: a quorum accepted it, but no node knows that yet';
-  if (word === 'proposed') return 'proposed: nobody accepted it yet';
+  if (word === 'proposed') return 'proposed, but nobody has accepted it yet';
   if (word === 'accepted') return 'accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null) return 'decided before this dashboard attached: a snapshot contains it';
   if (decision === null) return 'a gap: nothing was proposed here yet';
@@ -334,7 +334,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
     ),
     ...(adoptedFrom === null
       ? []
-      : [slotPageRow('', `adopted from ${formatBallotIn(facts, adoptedFrom)}, where it may have been decided`)]),
+      : [slotPageRow('', `value taken from ballot ${formatBallotIn(facts, adoptedFrom)}, which may have decided it`)]),
     ...valueLines(value, digest, facts),
   ];
 }
@@ -368,9 +368,9 @@ type CertificatePage = {
 
 const missingRecordsTexts = {
   gone:
-    'The first events of this run are no longer in memory. To see everything, ' +
-    'run paxos-tui why FILE on its recording.',
-  unread: 'This run is too long to search here. Run paxos-tui why FILE on its recording.',
+    'The first events of this run are no longer in memory. To see everything, run "paxos-tui why FILE" on its ' +
+    'recording.',
+  unread: 'This run is too long to search here. Run "paxos-tui why FILE" on its recording.',
 } as const;
 
 function certificatePage({ columns }: State, facts: RunFacts, offset: number): CertificatePage {
@@ -432,7 +432,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   return [
     branchOutcomeText(way, facts),
     '',
-    ...(shown.length === 0 ? ['No new leader, decision or fault since branching.'] : shown),
+    ...(shown.length === 0 ? ['No leader change, decision or fault since branching.'] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
   ];
 }

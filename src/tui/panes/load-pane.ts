@@ -56,7 +56,8 @@ export function parseLoad(words: readonly string[], facts: RunFacts): ParsedComm
   for (const word of words) {
     const node = /^\D/.test(word) ? nodeNamed(facts, word) : null;
     if (node !== null) {
-      if (node.client === null) return requestRejected(`${node.label} is not a client: only clients can start a load.`);
+      if (node.client === null)
+        return requestRejected(`${node.label} is not a client: only clients can generate load.`);
       client = node;
       continue;
     }

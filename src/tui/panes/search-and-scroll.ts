@@ -143,7 +143,7 @@ function showFoundEvent(store: Store, event: number, choose: () => void): void {
   store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
   choose();
   const where = `Found in event ${formatThousands(event)}`;
-  const text = `${where}, shown here. n and N find more matches, E returns to now.`;
+  const text = `${where}, now shown. Press n or N for more, or E for the present.`;
   store.dispatch({ type: 'say', text, tone: 'info' });
 }
 

@@ -40,10 +40,11 @@ const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | unde
 const mayProposePlayValue = playPermission((at) => {
   const friend = selectedPlayNode(at);
   if (friend === undefined) return 'No friend is selected.';
-  if (friend.processState !== 'up') return `${friend.name} is ${friend.processState}: r restarts, z resumes.`;
+  if (friend.processState !== 'up')
+    return `${friend.name} is ${friend.processState}: press r to restart, or z to resume.`;
   return friend.canRequestValue
     ? null
-    : `${friend.name} is not a client, so it cannot request a value. Select a client (Tab goes to the list).`;
+    : `${friend.name} is not a client, so it cannot request a value. Press Tab and select a client.`;
 });
 
 const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
@@ -53,13 +54,13 @@ const mayContinuePlay = playPermission(({ playView, playState }, state, facts) =
     case 'messages':
       return playState.messages.length > 0
         ? null
-        : 'No message is in flight: p proposes a film, Tab goes to the timers.';
+        : 'No message is in flight: press p to propose a film, or Tab to go to the timers.';
     case 'timers':
       return playState.timers.length > 0 ? null : 'No timer is set.';
     case 'friends':
       return mayProposePlayValue(state, facts);
     case 'diagram':
-      return 'Select a row with Up and Down, then press Enter to rewind to it; Tab goes to the messages.';
+      return 'Select a row with Up and Down, then press Enter to rewind to it. Press Tab to go to the messages.';
   }
 });
 
@@ -67,14 +68,14 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'You have left the scenario. Enter delivers a message; u undoes your moves to return to the scenario.';
+      : 'You have left the scenario. Press u to undo your moves and return to it, or Enter to deliver a message.';
   }
   return scenarioProgress.nextCommand === null ? 'The scenario has ended: you can continue freely.' : null;
 });
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'You are already playing freely; u undoes a move.'
+    ? 'You are already playing freely. Press u to undo a move.'
     : null,
 );
 
@@ -86,7 +87,7 @@ const mayRedoCommand = playPermission(({ playState }) => (playState.canRedo ? nu
 
 const mayHandleMessage = playPermission(({ playView, playState }) => {
   if (playState.messages.length === 0) return 'No message is in flight.';
-  return playView.focus === 'messages' ? null : 'This key works on messages: Tab goes to their list.';
+  return playView.focus === 'messages' ? null : 'This key works only on messages: press Tab to go to the message list.';
 });
 
 const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): Permission =>
@@ -96,7 +97,7 @@ const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): P
   });
 
 const mayControlPlayNode = selectedNodePermission(({ name, processState }) =>
-  processState === 'gone' ? `${name} is gone; r restarts.` : null,
+  processState === 'gone' ? `${name} is gone; press r to restart.` : null,
 );
 
 const mayRestartPlayNode = selectedNodePermission(() => null);
@@ -147,8 +148,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step; without a scenario: deliver the message, fire the timer ' +
-          'or propose; in the diagram: rewind to the selected row',
+          'play the next step of the scenario; in free play, deliver the selected message, fire the selected timer ' +
+          'or propose; in the diagram, rewind to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -172,7 +173,7 @@ export const playKeys: readonly KeySection[] = [
         keys: '5',
         hint: 'diagram',
         currentHint: ({ diagram }) => (diagram.isShown ? 'story' : null),
-        label: 'show who sends what to whom in a diagram that replaces the story; press again to close it',
+        label: 'replace the story with a diagram of who sends what to whom; press again to close it',
         effect: plays(toggleDiagram),
       },
       {
@@ -366,7 +367,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: ':',
-        label: 'type any scenario command, such as inject Amy->Ben prepare 3.Amy',
+        label: 'type any scenario command, such as "inject Amy->Ben prepare 3.Amy"',
         effect: ask('command'),
       },
       {
@@ -478,10 +479,13 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const there = followNewestEvent(state, playView);
   return commandCount === 0
     ? transitionTo(withFooterNotice(there, 'The playground is at this step already.', 'info'))
-    : transitionTo(withFooterNotice(there, 'Rewound to the selected step; ctrl-r redoes the later moves.', 'info'), {
-        type: 'unplay',
-        commandCount,
-      });
+    : transitionTo(
+        withFooterNotice(there, 'Rewound to the selected step. Press ctrl-r to redo the later moves.', 'info'),
+        {
+          type: 'unplay',
+          commandCount,
+        },
+      );
 }
 
 /** Names of films, which the input line suggests as values. */
@@ -507,7 +511,7 @@ function toggleDiagram(state: State, { playView }: PlayContext): Transition {
 function followOrNameHomeKey(state: State, { playView }: PlayContext): Transition {
   return transitionTo(
     state.diagram.follow && playView.historyScrollRows === 0
-      ? withFooterNotice(state, 'P goes to the home screen.', 'info')
+      ? withFooterNotice(state, 'Press P to go to the home screen.', 'info')
       : followNewestEvent(state, playView),
   );
 }

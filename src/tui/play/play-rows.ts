@@ -154,7 +154,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
-  if (processState === 'gone') return 'gone; r restarts it from its disk, R with an empty disk';
+  if (processState === 'gone') return 'gone; press r to restart it, or R to wipe and restart';
   if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
   const may = isAcceptor
     ? isProposer
@@ -356,7 +356,7 @@ export function scenarioStepLines(
   if (scenarioProgress === null) {
     if (playedCommands.length > 1) return [];
     return lines(
-      'You deliver every message yourself. p proposes a film for the selected friend (Tab goes to the lists).',
+      'You deliver every message yourself. Press p to propose a film as the selected friend, or Tab to switch lists.',
       accent,
     );
   }
@@ -364,9 +364,9 @@ export function scenarioStepLines(
   if (scenarioProgress.nextCommand === null)
     return [
       ...comment,
-      ...lines('The scenario ends here. You can continue freely: Enter delivers the selected message.', bold),
+      ...lines('The scenario ends here. To play on, press Enter to deliver the selected message.', bold),
     ];
   if (!isFollowingScenario(playView, state))
-    return lines(`You are playing freely. Space continues the scenario: ${scenarioProgress.nextSentence}`, dim);
+    return lines(`You are playing freely. Press Space to continue the scenario: ${scenarioProgress.nextSentence}`, dim);
   return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];
 }

@@ -223,7 +223,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'top',
-      replica.endSlot === null ? 'not reported yet' : `it has accepted nothing from slot ${replica.endSlot} on`,
+      replica.endSlot === null ? 'not reported yet' : `nothing accepted in slot ${replica.endSlot} or later`,
     ),
   ];
 }

@@ -117,7 +117,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         'role',
         `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (the node does not know its role yet)'}`,
       ),
-      pageRow('election', node.isLeader ? 'winner: it announced the roles' : 'not the winner'),
+      pageRow('election', node.isLeader ? "winner: it announced each node's role" : 'not the winner'),
       pageRow('disk', disk),
     ],
     stateRows: [

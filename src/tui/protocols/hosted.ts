@@ -73,10 +73,10 @@ export const hostedScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
-    whyNoLoad: 'The clients of hosted programs send requests by themselves: --rate sets how many.',
+    whyNoLoad: 'The clients send requests automatically. To set how many per second, run "paxos-tui host" with --rate.',
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
-    whyNoPaceChange: 'Hosted programs have their own timers. To slow down their messages, use :delay.',
+    whyNoPaceChange: 'Hosted programs have their own timers. To slow their messages, type :delay.',
     whyNoCertificate: noHostedDecisionsReason,
   },
   faultExample: hostedFaultExample,

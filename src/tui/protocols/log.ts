@@ -107,7 +107,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? `It cannot vote until you add it again with "members remove ${node.node} add ${node.node}".`
+      ? `It cannot vote until you add it again by typing ":members remove ${node.node} add ${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,

@@ -80,8 +80,8 @@ export const tourSteps: readonly TourStep[] = [
       'Three friends choose a film, and you deliver every message. Amy wants to propose one. Press p, then ' +
       'Enter. What does she need before she may name her film?',
     explanation:
-      'A ballot: 1.Amy, a number that nobody else uses. Each later attempt takes a higher one, so ' +
-      'everybody can tell which is newer. That is what a ballot is for.',
+      'She needs a ballot: 1.Amy, a number that nobody else uses. Each new attempt uses a higher ballot, so ' +
+      'everybody can tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -89,10 +89,10 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: proposeSetup },
     continues: true,
     task:
-      'Phase 1: Amy asks for promises. Enter delivers the selected message. Continue until she has ' +
-      'promises from a majority, 2 of 3. What do they promise?',
+      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority, 2 of ' +
+      '3. What do they promise?',
     explanation:
-      'To reject every ballot below 1.Amy. They also report what they accepted before: nothing. Any two ' +
+      'They promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any two ' +
       'majorities share a friend, so a later majority learns what an earlier one accepted.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
@@ -115,7 +115,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: chosenValueSetup },
     continues: true,
     task:
-      'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until somebody does. How ' +
+      'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds out. How ' +
       'many votes does a friend need, and from which ballot?',
     explanation:
       "Two, from the same ballot; even a friend's own vote arrives as a message. That is all a learner does: it " +
@@ -130,8 +130,8 @@ export const tourSteps: readonly TourStep[] = [
       'Alien is chosen, but Cal does not know it and wants Casablanca. Select Cal (press 1, then G), and press ' +
       'p and Enter. Deliver messages until he has a majority of promises. Which film must he propose?',
     explanation:
-      'Alien. Every majority includes a friend who accepted Alien and says so in the promise. Then Cal may ' +
-      'propose no other film. That is what phase 1 is for: what is chosen stays chosen.',
+      'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
+      'Alien. That is what phase 1 is for: what is chosen stays chosen.',
     isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
     offTrackReason: noMessagesHintForCal,
   },
@@ -139,12 +139,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Amy accepted Alien in 1.Amy, Ben accepted Barbie in 1.Ben, and nothing is chosen. 1.Ben is the higher ' +
-      'ballot: same round, but Ben comes after Amy. Let Cal propose (1, G, p, Enter) and get promises from Amy ' +
-      'and Ben, not from himself. Which film must he take?',
+      'Amy accepted Alien in 1.Amy, Ben accepted Barbie in 1.Ben, and nothing is chosen. 1.Ben is the higher ballot: ' +
+      'same round, but Ben comes after Amy. Let Cal propose (press 1, G, p, Enter) with promises from Amy and Ben ' +
+      'only. Which film must he propose?',
     explanation:
-      'Barbie, from the highest ballot. If Alien had been chosen, Ben would have learned it and proposed ' +
-      'Alien, too. So if a film is chosen, the highest ballot has it.',
+      'Barbie, the film with the highest ballot. Had Alien been chosen, Ben would have seen it in phase 1 and ' +
+      'proposed it, too. So if a film is chosen, it is the one with the highest ballot.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -164,7 +164,7 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'A rule is broken here: nobody asks for promises. Alien is chosen. Let Cal propose (1, G, p, Enter) and ' +
+      'A rule is broken here: nobody asks for promises. Alien is chosen. Let Cal propose (press 1, G, p, Enter) and ' +
       'deliver his accept messages. What becomes of Alien?',
     explanation:
       'Two films are chosen, and the friends go to different cinemas. Cal could not learn of Alien, ' +
@@ -176,8 +176,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'restart',
     setup: { type: 'play', commands: [...chosenValueSetup, 'deliver Amy->Amy accepted', 'drop all accepted'] },
     task:
-      'Amy has promised and voted, and is counting the votes for her film. Let her crash (X) and restart (r). ' +
-      'Look at her row: what did she forget, and what does she remember?',
+      'Amy has promised and voted, and is counting the votes for her film. Press X to crash her and r to restart ' +
+      'her. Look at her row: what did she forget, and what does she remember?',
     explanation:
       'She remembers her promise and her vote: she wrote them to disk before she sent them. She forgot only the ' +
       'votes that she was counting, and can collect new ones in a new ballot.',
@@ -192,8 +192,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben chose Alien. Let Ben crash (1, j, X) and restart with an empty disk ' +
-      '(R). May he vote with Cal for another film now?',
+      'Amy and Ben chose Alien. Crash Ben (press 1, j, X) and restart him with an empty disk (press R). May he vote ' +
+      'with Cal for another film now?',
     explanation:
       'No, he no longer votes. Otherwise he would answer Cal as if he had never voted, and the two could choose ' +
       'another film. Paxos relies on what is on the disks. See the challenge break-promises on the home screen ' +
@@ -201,18 +201,18 @@ export const tourSteps: readonly TourStep[] = [
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
-        ? 'He restarted with his disk and forgot nothing. R restarts with an empty one.'
+        ? 'He restarted with his disk and forgot nothing. Press R to restart him with an empty disk.'
         : null,
   },
   {
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      "Amy may propose, but Cal's prepare is on its way. Deliver it to Ben first (j or k selects), and then Amy's " +
-      'accept to Ben. What does he answer Amy, and what will she do?',
+      "Amy is in phase 2, but Cal's prepare is on its way. Deliver Cal's prepare to Ben (select it with j or k), " +
+      "then Amy's accept. How does Ben answer Amy, and what will she do?",
     explanation:
-      'He rejects it: he promised Cal. Amy takes a higher ballot, which pre-empts Cal, and so on, perhaps for ' +
-      'ever, with no rule broken. That is why real systems wait a random time or elect a leader. Challenge: ' +
+      'Ben rejects it because he promised Cal. Amy then pre-empts Cal with a higher ballot, and so on, perhaps for ' +
+      'ever. No rule forbids this, so real systems wait a random time or elect a leader. Try the challenge ' +
       'endless-duel.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
@@ -225,11 +225,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'Now real processes. Kill one of the three acceptors (j selects a1, X kills it). Then open the next decree ' +
-      '(d): the clients submit their values again. Is one decided?',
+      'Now the nodes are real processes. Kill one of the three acceptors (press j, then X). Press d to open the next ' +
+      'decree: the clients submit their values again. Is a value decided?',
     explanation:
-      'Yes. Any two of three are a majority. Nobody waits for the dead one, and it ' +
-      'loses nothing: r restarts it with its disk.',
+      'Yes. Any two of three are a majority, so nobody waits for the dead acceptor. Its disk is intact: press r to ' +
+      'restart it.',
     isDone: (seen) => {
       const [dead, another] = deadNodes(seen, 'acceptor');
       const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
@@ -237,18 +237,18 @@ export const tourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
-        ? 'Two acceptors are dead, but this step needs only one dead. Press r to restart the selected one.'
+        ? 'Two acceptors are dead, but this step asks you to kill only one. Press r to restart the selected one.'
         : deadProposerHint(seen),
   },
   {
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'The same cluster again. Kill two of the three acceptors (j, X, j, X), then open the next decree (d). Is a ' +
-      'value decided, and is anything wrong?',
+      'The same cluster again. Kill two of the three acceptors (press j, X, j, X), then press d to open the next ' +
+      'decree. Is a value decided, and is anything wrong?',
     explanation:
-      'Nothing is decided, and the header says why: one of three is not a majority. Paxos waits rather ' +
-      'than decide wrongly. Restart a dead one with r, and a value is decided.',
+      'Nothing is decided, and the header says why: one of three is not a majority. Paxos waits rather than decide ' +
+      'wrongly. Press r to restart a dead acceptor, and a value will be decided.',
     isDone: (seen) =>
       deadNodes(seen, 'acceptor').length >= 2 &&
       seen.facts?.cluster.chosenProposal === null &&
@@ -327,8 +327,7 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   2: {
     quirk: 'promise-omits-accepted',
     explanation:
-      'It is rule 2: a friend leaves its earlier vote out of its promise, so the next proposer believes that it ' +
-      'may propose its own film.',
+      'It is rule 2: promises omit earlier votes, so the next proposer wrongly feels free to propose its own film.',
   },
   3: {
     quirk: 'accepts-below-promise',
@@ -349,11 +348,11 @@ export const challenges: readonly TourStep[] = [
     name: 'break-promises',
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
-      'These friends do not write promises to disk, so a crash makes them forget. Get two films chosen. p ' +
-      'proposes for the selected friend, Tab goes to the lists, X crashes, r restarts, u undoes.',
+      'These friends do not write promises to disk, so a crash makes them forget. Get two films chosen. Press p to ' +
+      'propose, Tab to switch lists, X to crash a friend, r to restart it and u to undo.',
     explanation:
-      'A promise must survive a crash. Here it did not, and two majorities voted for two films. ctrl-s saves your ' +
-      'schedule as a scenario.',
+      'A promise must survive a crash. Here it did not, and two majorities voted for two films. Press ctrl-s to save ' +
+      'your moves as a scenario.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     fewestCommands: 14,
   },
@@ -378,12 +377,12 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'Paxos is correct here, but may never decide. Let Amy and Cal pre-empt each other until both have ' +
-      `a ballot of round ${duelRounds} and nothing is chosen. A rejected proposer ` +
-      'tries again when its timer fires (Tab, Enter).',
+      'Paxos is correct here, but may never decide. Let Amy and Cal pre-empt each other until both reach round ' +
+      `${duelRounds} with nothing chosen. A rejected proposer tries again when you fire its timer (press Tab, then ` +
+      'Enter).',
     explanation:
-      'No rule was broken, and nothing was chosen. Random waiting times or a leader ' +
-      'end such a duel. ctrl-s saves it as a scenario.',
+      'No rule was broken, and nothing was chosen. Real systems end such a duel with random waits or a leader. Press ' +
+      'ctrl-s to save your moves as a scenario.',
     isDone: ({ playState }) =>
       playState !== null &&
       playState.chosenValues.length === 0 &&
@@ -414,9 +413,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica took a higher ballot and ran phase 1 once for all slots. It proposed the values in the ' +
-      'promises again, so no chosen command is lost. To try killing another replica, go back with { and press ' +
-      'A; V compares the two runs.',
+      'Another replica took a higher ballot and ran phase 1 once for all slots. It re-proposed the values that the ' +
+      'promises reported, so no chosen command is lost. To try another failure, press { to go back, A to branch and ' +
+      'V to compare.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -436,8 +435,8 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Kill r2 (X) and restart it with an empty disk (R, y). It learns the log, but has no vote: it ' +
-      'forgot its promises. Add it again: type :members remove 2 add 2',
+      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It learns the log, but cannot vote ' +
+      'because it forgot its promises. To add it again, type :members remove 2 add 2',
     explanation:
       'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. r2 ' +
       'now counts as a new member, so it cannot break the promises of the old r2.',

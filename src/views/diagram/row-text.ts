@@ -110,8 +110,8 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   const { turningPoint, lines, messages } = row;
   if (turningPoint?.type === 'gap') {
     return [
-      `${formatQuantity(turningPoint.skippedCount, 'event')} not drawn, ` +
-        'since too many came at once; press F to freeze the diagram and see them',
+      `${formatQuantity(turningPoint.skippedCount, 'event')} not drawn, because too many arrived at once; press F to ` +
+        'freeze the diagram and see them',
     ];
   }
   if (turningPoint !== null) return [turningPointWords(turningPoint, diagramNames)];
@@ -204,9 +204,9 @@ function messageAction(
     }
     case 'decisions':
       if (message.proposals.length === 0) return `knows of no decision for slot ${message.first} or later`;
-      return `sends what is decided in ${slotWords(message.first, message.proposals.length)}`;
+      return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
-      return `asks what is decided from slot ${message.from} on`;
+      return `asks for the decisions from slot ${message.from} on`;
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:

@@ -109,7 +109,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self} has lost the disk with all earlier promises, and no longer votes.`]
+      ? [`${self}'s disk was lost, along with all earlier promises, so ${self} no longer votes.`]
       : [`${self} refuses: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
@@ -137,7 +137,7 @@ function explainStep(step: StepToExplain): string[] {
 }
 
 function refusalText({ reason }: RefusedDatagramRecord, from: string): string {
-  if (reason === 'not the disk of that seat') return `${from} has lost the disk with all earlier promises`;
+  if (reason === 'not the disk of that seat') return `${from}'s disk was lost, along with all earlier promises`;
   return reason === 'not for this disk' ? 'it is addressed to the old disk, which was lost' : reason;
 }
 
@@ -147,7 +147,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${step.label(record.node)} has lost the disk with all earlier promises, but votes anyway.`];
+    return [`${step.label(record.node)} votes even though all earlier promises were lost with the disk.`];
   }
   switch (message.type) {
     case 'request':

@@ -43,7 +43,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} has lost the disk and might use a ballot twice, so ${self} no longer proposes.`];
+    return [`${self} no longer proposes: after losing the disk, ${self} might reuse an old ballot.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
@@ -61,7 +61,8 @@ function explainNewBallot(step: StepToExplain): string[] {
   const self = step.label(record.node);
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
-  const asking = `${self} picks ballot ${ballot}, never used before, and asks ${nodeNames(step, asked)} to promise it`;
+  const asking =
+    `${self} picks ballot ${ballot}, which nobody has used yet, ` + `and asks ${nodeNames(step, asked)} to promise it`;
   return [`${asking} (phase 1). A prepare carries no value.`];
 }
 
@@ -70,7 +71,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const self = step.label(record.node);
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
-  if (record.effects.length === 0) return [`This timer of ${self} is outdated: nothing happens.`];
+  if (record.effects.length === 0) return [`${self}'s timer is no longer needed, so nothing happens.`];
   if (isLogTimer(timer)) return []; // The playground runs only single-decree Paxos, which has no such timers.
   switch (timer.type) {
     case 'back-off':
@@ -119,7 +120,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ${step.ballotText(tally.ballot)}`;
-  return `${left}, which a proposer may do at any time; the votes for that ballot still count`;
+  return `${left}, as a proposer may at any time. Votes already cast in that ballot still count`;
 }
 
 export function explainDecision(
@@ -148,11 +149,14 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and tells ${who}.`];
   const inquiry = persistsRecord(step.record, 'round')
-    ? [`${self} may have forgotten a decision in the restart, and starts a ballot to see if a value was chosen.`]
+    ? [
+        `${self} may have forgotten a decision in the crash, and starts a ballot to find out whether a value was ` +
+          'chosen.',
+      ]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${self} does not know the decision, and sends ${who} only ${self}'s last vote, which is not a decision.`,
+      `${self} does not know the decision, and can only tell ${who} how ${self} last voted. A vote is not a decision.`,
       ...inquiry,
     ];
   }
@@ -167,8 +171,8 @@ export function explainRestart(step: StepToExplain): string[] {
   const self = step.label(record.node);
   if (!input.canVote) {
     return [
-      `${self} restarts with an empty disk and has forgotten all promises, so a vote could break one. ` +
-        `${self} may no longer vote or propose.`,
+      `${self} restarts with an empty disk. A new vote could break a forgotten promise, so ${self} may no longer ` +
+        'vote or propose.',
     ];
   }
   const { decree } = step.statusBefore;

@@ -37,7 +37,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over') return [`${self} knows what is chosen and needs no promise. ${bound}`];
     const harm = statusBefore.isPaxosIntact ? ', which does no harm' : '';
-    const late = accepted === null ? '' : ` The vote for ${accepted.value} that it reports comes too late${harm}.`;
+    const late =
+      accepted === null ? '' : ` The promise reports a vote for ${accepted.value}, but comes too late${harm}.`;
     return [`${self} has a quorum and is in phase 2: ${sender}'s promise is not needed. ${bound}${late}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -79,7 +80,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
-  const quorum = `${self} has the ${noun} of ${nodeNames(step, promisedBy)}, a quorum.`;
+  const quorum = `${self} has a quorum: the ${noun} of ${nodeNames(step, promisedBy)}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
   if (highest === null) {
@@ -130,9 +131,9 @@ export function explainAccepted(
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
     const votes = voters.length === 1 ? 'vote' : 'votes';
-    const quorum = `the ${votes} of ${nodeNames(step, voters)} for ${proposal.value} in ballot ${ballot}, a quorum`;
+    const quorum = `a quorum for ${proposal.value} in ballot ${ballot}: the ${votes} of ${nodeNames(step, voters)}`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
-    return [`${self} has ${quorum}: now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
+    return [`${self} has ${quorum}. Now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
   }
   const noun = voters.length === 1 ? 'vote' : 'votes';
   const votes = `${self} has the ${noun} of ${nodeNames(step, voters)} for ${proposal.value} in ballot ${ballot}`;
@@ -145,7 +146,7 @@ function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, 
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value)) return ` ${proposal.value} is chosen, but ${self} cannot know that yet.`;
   const other = `${chosenValuesText(statusBefore)} chosen, though ${self} does not know it`;
-  return statusBefore.isPaxosIntact ? ` These votes will never be a quorum: ${other}.` : ` Meanwhile ${other}.`;
+  return statusBefore.isPaxosIntact ? ` These votes will never reach a quorum: ${other}.` : ` Meanwhile ${other}.`;
 }
 
 export function explainRejected(
@@ -164,7 +165,7 @@ export function explainRejected(
       explainPreemption(step, tally),
     ];
   }
-  return [`${self} hears that ${sender} has promised ${higher}: the next ballot of ${self} will be higher.`];
+  return [`${self} hears that ${sender} has promised ${higher}, so ${self}'s next ballot will be higher than that.`];
 }
 
 /**
@@ -251,8 +252,8 @@ export function explainAccept(
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s accept of ${proposal.value}: ${why}.`,
-      `That promise told ${rival} what ${self} had accepted so far: ` +
-        'a new vote in a lower ballot would make this untrue.',
+      `That promise told ${rival} what ${self} had accepted so far. Voting in a lower ballot now would make that ` +
+        'report false.',
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -280,7 +281,7 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : `, which ${self} had not promised: a vote also counts as a promise`;
+    : ' without having promised it. That is allowed: the vote also counts as a promise';
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -323,7 +324,7 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     return [`${who} ${are} a quorum in ${ballot}: ${value} is CHOSEN, too, although ${earlier}. Agreement is broken.`];
   }
   const isAlone = voters.length === 1;
-  const what = `${who}, a quorum, ${isAlone ? 'has accepted it' : 'have accepted it in the same ballot'}`;
+  const what = `A quorum (${who}) ${isAlone ? 'has accepted it' : 'has accepted it in the same ballot'}`;
   const knowledge = isAlone ? '' : ', although nobody knows it yet';
   return [`${what}: from this moment ${value} is CHOSEN${isPaxosIntact ? ', for good' : ''}${knowledge}.`];
 }

@@ -101,10 +101,10 @@ function explainIgnoredPromise(
   const { value, ballot } = highest.proposal;
   const self = step.label(step.record.node);
   const reported = `${step.label(highest.reporter)} reports ${value}, accepted in ${step.ballotText(ballot)}`;
-  const bound = reports.length > 1 ? ', the highest ballot that was reported' : '';
+  const bound = reports.length > 1 ? ' (the highest ballot reported)' : '';
   return [
-    `${self} has a quorum of promises, and ${reported}${bound}: this value may be chosen ` +
-      `already, so ${self} must propose ${value}.`,
+    `${self} has a quorum of promises, and ${reported}${bound}. This value may already be chosen, so ${self} must ` +
+      `propose ${value}.`,
     `Instead, ${self} proposes ${proposal.value}.`,
   ];
 }

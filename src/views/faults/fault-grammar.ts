@@ -73,8 +73,8 @@ function parseLinks(words: readonly string[], names: NamedNodes): ParseResult<Af
     return parsedValue(nodes.value === null ? allLinks : { type: 'around', nodes: nodes.value });
   }
   const [left, right] = [words.slice(0, arrow), words.slice(arrow + 1)];
-  if (left.length === 0) return requestRejected('The sender is missing before ->; "all" means every node.');
-  if (right.length === 0) return requestRejected('The receiver is missing after ->; "all" means every node.');
+  if (left.length === 0) return requestRejected('Name a sender before "->", or write "all" for every node.');
+  if (right.length === 0) return requestRejected('Name a receiver after "->", or write "all" for every node.');
   const from = parseLinkEndpoint(left, names);
   if (!from.ok) return from;
   const to = parseLinkEndpoint(right, names);

@@ -343,7 +343,7 @@ function parsePlannedCrash(
   }
   if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
     return requestRejected(
-      `Expected a number (1 for the first such message, 2 for the second), found "${more ?? nth}".`,
+      `Expected a number (1 for the next message of this type, 2 for the one after), found "${more ?? nth}".`,
     );
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

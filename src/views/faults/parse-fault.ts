@@ -156,7 +156,9 @@ function parseDelay([amount = '', ...place]: readonly string[], names: NamedNode
 
 function parseCut(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   if (words.includes('of'))
-    return requestRejected('A cut stops messages of all types. For one type, write "loss 100% FROM -> TO of TYPE".');
+    return requestRejected(
+      'A cut stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
+    );
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))
     return requestRejected('Cut what? Write "cut p0 -> a3", or "cut a4".');

@@ -49,8 +49,7 @@ function inputSentence(
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : `restarts as incarnation ${incarnation}`;
   const role = label(record.node).charAt(0);
-  if (role === 'c')
-    return info(`${starts} with a new session: if it submits a value again, that counts as a new value`);
+  if (role === 'c') return info(`${starts} with a new session: any value that it submits again counts as a new one`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
@@ -78,7 +77,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `learns the acceptors of this run and their disk ids: ${names}; ${quorums.phase2} are a quorum`;
+      const text = `learns this run's acceptors (${names}) and their disk ids; a quorum is ${quorums.phase2}`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

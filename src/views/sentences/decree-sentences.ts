@@ -219,7 +219,7 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     promises === undefined || promises.size === 0 ? '' : ` (${formatNodes(promises.keys(), context.label)})`;
   const quorum = `has a quorum of promises for ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
-  if (adoptedFrom === null) return `${quorum}: none had accepted a value, so it proposes its own, ${value}`;
+  if (adoptedFrom === null) return `${quorum}: none reports a value, so it proposes its own, ${value}`;
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'which was accepted' : `which ${context.label(reporter)} had accepted`;
   return `${quorum}: must propose ${value}, ${who} in ${ballotText(adoptedFrom)}`;
@@ -264,7 +264,7 @@ function unansweredMessageSentence(
     case 'accept':
       return debug(`does not answer ${messageWords(message, ballotText)} from ${label(from)}`);
     case 'query':
-      return debug(`does not know the decision that ${label(from)} asks for`);
+      return debug(`cannot answer ${label(from)}: it does not know the decision`);
     default:
       return null; // These messages are acknowledgements and repeated announcements.
   }

@@ -104,11 +104,11 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const accepted = pvalues.length === 0 ? 'nothing' : formatSlots(pvalues.map(({ slot }) => slot));
       const leader = nodeOfMemberId(message.ballot.node);
       const what = leader === node ? `its own ${ballot}` : `${ballot} to ${label(leader)}`;
-      return once('promises', ballot, `promises ${what}; had accepted ${accepted} from slot ${from} on`);
+      return once('promises', ballot, `promises ${what}; from slot ${from} on, it had accepted ${accepted}`);
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
-      const text = `rejects ${lower}: it has promised the higher ${higher}`;
+      const text = `rejects ${lower}: it has promised the higher ballot ${higher}`;
       return once('rejects', `${lower} ${higher}`, text);
     }
     case 'client-request':
@@ -117,18 +117,26 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       if (input.type !== 'message') return resent;
       const sender = label(input.from);
       if (input.message.type === 'redirect') {
-        return once('asks', `${receivers} ${sender}`, `asks ${receivers}, the leader according to ${sender}`);
+        return once(
+          'asks',
+          `${receivers} ${sender}`,
+          `asks ${receivers}, because ${sender} says that ${receivers} is the leader`,
+        );
       }
       if (input.message.type !== message.type) return resent;
       const leader = message.type === 'submit' ? 'the leader' : receivers;
       return once(
         'forwards',
         sender,
-        `forwards requests of ${sender} to ${leader}, which ${sender} seems unable to reach`,
+        `forwards ${sender}'s requests to ${leader}, since ${sender} seems unable to reach it`,
       );
     }
     case 'catch-up':
-      return once('catches up', String(message.from), `asks ${receivers} what is decided from slot ${message.from} on`);
+      return once(
+        'catches up',
+        String(message.from),
+        `asks ${receivers} for the decisions from slot ${message.from} on`,
+      );
     case 'snapshot-request':
       return once(
         'fetches',
@@ -291,7 +299,7 @@ export function membersSentence(
     label,
   );
   const who = `the members are ${names}, with quorums of ${quorums.phase1} in phase 1 and ${quorums.phase2} in phase 2`;
-  const text = number === 0 ? who : `from slot ${from} on ${who}; the old members still decide the earlier slots`;
+  const text = number === 0 ? who : `from slot ${from} on, ${who}; the old members still decide the earlier slots`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
@@ -394,7 +402,7 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const work =
     `${formatQuantity(steps, 'step')}, ${formatQuantity(received, 'message')} in, ` +
     `${sent} out, ${formatQuantity(syncs, 'sync')}`;
-  const harm = lost + refused === 0 ? '' : `, ${lost} lost to injected faults, ${refused} refused`;
+  const harm = lost + refused === 0 ? '' : `, ${lost} dropped by injected faults, ${refused} refused`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
   return debug(`since its start: ${work}${harm}${operations}`);
 }

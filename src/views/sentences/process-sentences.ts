@@ -19,7 +19,9 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       // Port 0 stands for a hosted program, which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(`restarts as incarnation ${subjectIncarnation}`);
-      const disk = event.canVote ? `disk ${event.disk}` : `disk ${event.disk}, but it voted with a different disk`;
+      const disk = event.canVote
+        ? `disk ${event.disk}`
+        : `disk ${event.disk}, which is not the disk that it voted with before`;
       return debug(`is ready on port ${event.port} with ${disk}`);
     }
     case 'paused':
@@ -36,12 +38,12 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       return warning(`exited with code ${event.code ?? 'unknown'}${words}`);
     }
     case 'reporting':
-      return info(`now reports to the dashboard (port ${event.port}, disk ${event.disk})`);
+      return info(`is now connected to the dashboard (port ${event.port}, disk ${event.disk})`);
     case 'not-reporting':
       if (event.how === 'not yet')
         return info('is not connected yet (running nodes look for a dashboard every second)');
-      if (event.how === 'left') return info('was stopped in its own terminal, and has reported all its events');
-      return warning('no longer reports to the dashboard: it has exited, or the connection is lost');
+      if (event.how === 'left') return info('was stopped from its own terminal; the dashboard has all its events');
+      return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
   }
 }
 

@@ -128,7 +128,7 @@ function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Senten
   );
   if (waiting.length === 0 || logTracker.lacksRule) return null;
   const slots = formatSlots(waiting);
-  const text = `cannot execute ${slots} yet: a lower slot is not decided, and slots are executed in order`;
+  const text = `cannot execute ${slots} yet: an earlier slot is not decided, and slots are executed in order`;
   return infoOnce(logTracker, text, `${record.node} waits for a hole`);
 }
 

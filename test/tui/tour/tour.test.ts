@@ -88,7 +88,7 @@ const played: { readonly [name: string]: Played } = {
   'lost-disk': {
     wrong: ['crash Ben', 'restart Ben'],
     right: ['crash Ben', 'restart Ben wiped'],
-    astray: [['crash Ben', 'restart Ben'], /R restarts with an empty one\.$/],
+    astray: [['crash Ben', 'restart Ben'], /Press R to restart him with an empty disk\.$/],
   },
   duel: {
     wrong: ['deliver Cal->Amy prepare'],

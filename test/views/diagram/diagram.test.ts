@@ -224,7 +224,7 @@ test('a proposer that speaks for a client is not said to submit anything itself'
   const wordsOf = (node: NodeId): readonly string[] =>
     rowsOf(records, true).flatMap((row) => (row.nodes.includes(node) ? [rowSentence(row, diagramNames)] : []));
   const spoken = wordsOf(nodeInGroup('proposers', 2)).filter((words) => /^(?:forwards|submits)/.test(words));
-  expect(spoken[0]).toBe('forwards requests of c1 to the leader, which c1 seems unable to reach');
+  expect(spoken[0]).toBe("forwards c1's requests to the leader, since c1 seems unable to reach it");
   expect(spoken.slice(1).filter((words) => !/^forwards \d+, /.test(words))).toEqual([]);
   expect(wordsOf(nodeInGroup('clients', 1)).filter((words) => /^forwards/.test(words))).toEqual([]);
 });

@@ -49,7 +49,7 @@ test('a decision reads like the paper', () => {
     'p0 prepares 1.p0: asks a2, a3, a4 for promises',
     'a2 promises 1.p0 to p0; had accepted nothing',
     'a3 promises 1.p0 to p0; had accepted nothing',
-    'p0 has a quorum of promises for 1.p0 (a2, a3): none had accepted a value, so it proposes its own, x',
+    'p0 has a quorum of promises for 1.p0 (a2, a3): none reports a value, so it proposes its own, x',
     'a2 accepts 1.p0 = x',
     'a3 accepts 1.p0 = x',
     'p0 x is chosen in ballot 1.p0: accepted by a2, a3',

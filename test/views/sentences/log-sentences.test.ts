@@ -52,7 +52,10 @@ describe('heartbeats and routine', () => {
     const lines = added((script) => {
       for (const from of [5, 5, 5, 8]) script.acts(r2, ask(from));
     });
-    expect(lines).toEqual(['r2 asks r0 what is decided from slot 5 on', 'r2 asks r0 what is decided from slot 8 on']);
+    expect(lines).toEqual([
+      'r2 asks r0 for the decisions from slot 5 on',
+      'r2 asks r0 for the decisions from slot 8 on',
+    ]);
   });
 });
 
@@ -100,7 +103,7 @@ test('a client whom one replica sends to another asks there, and forwards nothin
     const told = script.hears(r1, asked, send([c4], { type: 'redirect', session: 77, leader: r0 }));
     script.hears(c4, told, send([r0], read));
   });
-  expect(lines).toEqual(['c4 asks r0, the leader according to r1']);
+  expect(lines).toEqual(['c4 asks r0, because r1 says that r0 is the leader']);
 });
 
 describe('a replica that starts again', () => {
