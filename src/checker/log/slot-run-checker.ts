@@ -271,7 +271,7 @@ class ProgressChecker {
     const { client, operation, origin } = first;
     const seconds = Math.round(this.#faultFreeMs / 1000);
     const label = this.violations.label(client);
-    const text = `${label} is still waiting for the answer to ${operation}, although there were no faults for ${seconds} s`;
+    const text = `${label} still waits for the answer to ${operation}, although there were no faults for ${seconds} s`;
     const { nodesText } = this.servingNodes;
     const last = `all ${nodesText} were up and reachable for ${seconds} s, but no client got an answer`;
     this.violations.addMissingEvent(

@@ -43,7 +43,7 @@ stop, a majority of the nodes comes back, and the open decree must be decided
 within a minute of virtual time.
 
 A random walk (--strokes) has no clock and no network. It picks random steps
-such as "elect r1 with the votes of r0 and r2", "propose" and "restart", so
+such as "elect r1 with the promises of r0 and r2", "propose" and "restart", so
 several nodes may lead at once. At the end all messages are delivered, and every
 node must finish its pending work.
 

@@ -79,7 +79,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
-    'Nodes treat half of the acceptors as a quorum instead of a majority, so two quorums may not overlap.',
+    'Nodes treat half of the acceptors as a quorum instead of a majority, so two quorums might not overlap.',
   ),
   'small-phase-1-quorum': describeBug(
     'safe-at',

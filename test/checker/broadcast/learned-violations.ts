@@ -106,7 +106,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'progress',
     rule: 'a client waits for ever',
     levels: steps,
-    text: 'c1 is still waiting for the answer to x, although there were no faults for 30 s',
+    text: 'c1 still waits for the answer to x, although there were no faults for 30 s',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       waits(script, 31_000);
