@@ -296,7 +296,7 @@ const isLive = ({ nodes }: ClusterView, node: NodeId): boolean => {
 
 const labelOf = ({ nodes }: ClusterView, node: NodeId): string => nodes.get(node)?.label ?? `c${node}`;
 
-/** Returns the number of planned operations. For an endless load, it is the number of operations started so far. */
+/** Returns the number of planned operations. An endless load counts as 0. */
 function plannedOperationCount(workload: Workload | undefined): number {
   if (workload === undefined) return 0;
   if (workload.type === 'load') return workload.operations ?? 0;

@@ -303,7 +303,7 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const what = `SIGTERM missed processes of ${name}, since the config path is not in their command line`;
+    const what = `${name} leaves processes behind, since the harness stops only commands that contain the config path`;
     this.#run.note('warning', `${what}: ${truncateText(first, 80)}${more}`);
   }
 

@@ -145,8 +145,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'When the node crashes: before, during or after the disk write for a message of the type in "on" ' +
-        '(always before it replies), or before it sends a message of that type.',
+      'The moment of the crash. The node crashes before, during or after its disk write for a received message, ' +
+        'without replying. Or it crashes just before it sends a message. The key "on" names the type of the message.',
     ),
     on: messageTypeShape(protocol, 'Type of the message at which the node crashes.'),
     nth: v.optional(

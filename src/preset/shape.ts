@@ -33,7 +33,7 @@ const clientShape = sectionShape({
     0,
   ),
   after: v.optional(
-    durationShape('How long the client waits after START before it sends its request, at full pace.'),
+    durationShape('Delay between the start of the cluster and the request. A slower pace stretches it.'),
     '0ms',
   ),
 });

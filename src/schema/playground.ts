@@ -101,7 +101,8 @@ export type PlayState = {
    * explains the verdict in one sentence.
    */
   readonly verdict: {
-    readonly state: 'holds' | 'violated' | 'unknown';
+    /** 'withheld' is for a broken version of Paxos whose harm the student cannot see yet. */
+    readonly state: 'holds' | 'violated' | 'unknown' | 'withheld';
     readonly property: string;
     readonly text: string;
   };

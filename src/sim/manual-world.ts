@@ -44,7 +44,10 @@ export type ManualWorld = {
   readonly inFlight: Datagram[];
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
-  /** Nodes whose syncs wait for a command. The value is the incarnation whose sync is pending, or null. */
+  /**
+   * Nodes whose disks sync only when the scenario says so. The value is the incarnation that waits for a sync, or null
+   * if the node has not asked for one.
+   */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
   settings: FaultSettings;

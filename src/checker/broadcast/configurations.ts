@@ -139,7 +139,7 @@ export class ConfigurationChecker {
     if (strangers.length > 0)
       return `${this.#names(strangers)} ${strangers.length === 1 ? 'is not an acceptor' : 'are not acceptors'}`;
     if (new Set(members.map(({ node }) => node)).size < members.length)
-      return 'it lists the same acceptor with two disks';
+      return 'it lists an acceptor twice, each time with a different disk';
     if (members.length > this.#acceptorsMax)
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;

@@ -151,10 +151,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   if (contrary !== undefined) return `${what} after ${describePastAccess(contrary, label)}`;
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
-    return (
-      `${what} after ${label(refused.operation.client)} was told that ${shortenedText(seen)} is not ` +
-      'the value of this key'
-    );
+    const cas = `${label(refused.operation.client)}'s cas`;
+    return `${what} after ${cas} had failed because the value was not ${shortenedText(seen)}`;
   }
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null

@@ -140,7 +140,7 @@ export class ProtocolChecker implements WorkloadChecker {
     this.violations.addViolation('agreement', text, evidence(first.origin, before), evidence(record, now));
   }
 
-  /** Reports a broken invariant. The simulation adds the text to the step that broke the invariant. */
+  /** Reports a broken invariant. `text` comes from the step's record, where the simulation has put it. */
   #reportBrokenInvariant(record: StepRecord, text: string): void {
     const start = evidence(this.#firstStep ?? record, 'the run began');
     const end = evidence(record, `${this.#label(record)} took the step that broke the invariant`);

@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Press Enter to see this rule step by step, and then what goes wrong without it.'],
+      teaches: [answer, 'Press Enter to see the rule at work, and then what goes wrong without it.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) =>

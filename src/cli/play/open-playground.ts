@@ -215,7 +215,7 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
 const hideEarlyVerdict = (state: PlayState): PlayState =>
   state.chosenValues.length > 1 || state.scenarioProgress?.nextCommand === null
     ? state
-    : { ...state, verdict: { state: 'unknown', property: '', text: 'one rule is broken' } };
+    : { ...state, verdict: { state: 'withheld', property: '', text: '' } };
 
 /** Hides explanations and property names, which would reveal the bug. */
 const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>

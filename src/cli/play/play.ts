@@ -104,6 +104,7 @@ function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): 
     holds: 'Safety holds: no property was violated',
     violated: `Safety is VIOLATED: ${evidence}`,
     unknown: `Safety is unknown: ${evidence}`,
+    withheld: 'One rule is broken',
   }[verdict.state];
   return [...wrapText(`${choice}; ${flight}.`, textColumns), `${safety}.`];
 }

@@ -1,4 +1,4 @@
-/** Names of broken versions on the command line. Each run of a broken version begins with a warning. */
+/** Parses `--quirk`, which names a deliberate bug in Paxos. A run with such a bug begins with a warning. */
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import { didYouMean } from '../../views/nearest.js';
 import type { Preset } from '../../schema/preset.js';

@@ -137,7 +137,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
     `replay: first differs from the recording at record ${sequence} of ${node} (incarnation ${incarnation}), ` +
       `at ${(atMs / 1000).toFixed(3)} s: ${isSame ? coreMismatchText : 'another version wrote the recording'}`,
     ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? ['rejects this input as impossible']).map((line) => `  + ${line}`),
+    ...(now ?? ['(this version cannot take this step)']).map((line) => `  + ${line}`),
   ];
 }
 

@@ -67,7 +67,8 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 
 /**
  * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`.
- * Even the seed does, in case a cluster exists already, unless the seed is the only replica.
+ * The seed sends `join`, too, because the other replicas may have a cluster already. A seed without other replicas
+ * sends nothing.
  *
  * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
  * cluster, so it behaves like any joining node.

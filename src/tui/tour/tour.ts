@@ -238,7 +238,7 @@ function guideHeight(guide: Guide, columns: number, rows: number): number {
 }
 
 const guideLabel = ({ title, steps, index }: Guide): string =>
-  steps.length === 1 ? ` ${title} ` : ` ${title}, ${index + 1} of ${steps.length} `;
+  steps.length === 1 ? ` ${title} ` : ` ${title}${title.endsWith('?') ? '' : ','} ${index + 1} of ${steps.length} `;
 
 /** The rows of the guide as text. The first row begins after the label. */
 export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {

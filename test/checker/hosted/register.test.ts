@@ -84,7 +84,7 @@ describe('histories that fit none are told by their shortest part', () => {
     [
       'a value that was gone, with writes long before it',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      'c3 read 4 from key k after c3 was told that 4 is not the value of this key',
+      "c3 read 4 from key k after c3's cas had failed because the value was not 4",
       4,
     ],
     [

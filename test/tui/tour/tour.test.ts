@@ -198,7 +198,7 @@ describe('a challenge', () => {
       expect(playedCommands.at(-1)?.explanation[0]).toBe('Ben receives prepare 1.Cal from Cal');
       expect({ pages: JSON.stringify(playedCommands), verdict }).toEqual({
         pages: expect.not.stringMatching(/quirk|write it down|hides/),
-        verdict: { state: 'unknown', property: '', text: 'one rule is broken' },
+        verdict: { state: 'withheld', property: '', text: '' },
       });
       const right = String(at + 1);
       expect(['1', '2', '3', '4', ''].filter((answer) => step.isDone(seenAt(playground, answer)))).toEqual([right]);

@@ -50,7 +50,7 @@ export function counterexampleOf({
   const counts = [
     `proposers=${proposers.length}`,
     `acceptors=${acceptors.length}`,
-    // A scenario needs at least one learner. If the bounds have none, this one receives no message and changes nothing.
+    // A scenario needs at least one learner. If the explored cluster had none, an idle learner is added.
     `learners=${Math.max(1, learners.length)}`,
     `clients=${clients.length}`,
     ...quirks.map((quirk) => `quirk=${quirk}`),
