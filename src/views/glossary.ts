@@ -48,7 +48,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'proposer p1, so no two proposers share a ballot; the higher attempt number wins, and a tie goes to the higher ' +
       'proposer.',
     screenLocation: 'node table, column ballot',
-    searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number',
+    searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
   {
     word: 'value',
@@ -56,7 +56,8 @@ export const glossary: readonly GlossaryTerm[] = [
       'The data that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
       'a ballot together with a value: 1.p0 = x means that ballot 1.p0 proposes the value x.',
     screenLocation: 'node table, columns accepted and decided',
-    searchWords: 'what is a proposal, difference between proposal number and value, ballot or value',
+    searchWords:
+      'what is a proposal, difference between proposal number and value, ballot or value, what are they agreeing on',
   },
   {
     word: 'round',

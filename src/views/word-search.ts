@@ -112,29 +112,34 @@ const emptyWords: ReadonlySet<string> = new Set(
     'how when where if then than so as at by for from in into of on to with and or but not no there here happen ' +
     'happens happened mean means paxos also any some such get gets still ever about between beside besides ' +
     'difference different differ always need needs use used instead just t s exactly really actually even ' +
-    'anyone anybody someone somebody something anything thing things actual whole'
+    'anyone anybody someone somebody something anything thing things actual whole ' +
+    'whats wat hows im ive cant cannot dont don doesnt doesn isnt isn wont u r m like please pls ok okay'
   ).split(' '),
 );
 
 /** Words that students use for the same thing. Each line has the words for one thing. */
 const synonyms: ReadonlyMap<string, string> = new Map(
-  `crash crashes fail fails failure fault die dies died dead death down kill killed outage broken
+  `crash crashes fail fails failure fault die dies died dead death down offline kill killed outage broken
    restart reboot recover recovery
-   replica follower backup standby secondary slave
+   replica follower standby secondary slave
    node server machine host process computer
    leader master primary coordinator boss chief
    elect election elected
    choose chosen chose decide decided decision commit committed agree
-   quorum majority
+   quorum majority majorities
    ballot term epoch
    message packet datagram
    order reorder sequence overtake
    twice duplicate double repeat
-   resend resent retry
+   resend resent retry retries retried
    partition split splits
    slot index entry instance
    hole gap
-   disk storage
+   disk storage ssd
+   postgres postgresql mysql mariadb
+   large big huge
+   overlap intersect intersection
+   linearizable linearizability linearisable linearisability
    slow slower late delay
    two 2
    three 3
