@@ -8,6 +8,8 @@ export type GlossaryTerm = {
   readonly screenLocation: string;
   /** Questions that the text answers, for the search. */
   readonly searchWords?: string;
+  /** Words that find the question whose run shows the term. By default the term and its text are searched for. */
+  readonly runWords?: string;
 };
 
 /** Returns the term as a question with its answer, which the search finds like any other question. */
@@ -58,6 +60,7 @@ export const glossary: readonly GlossaryTerm[] = [
     screenLocation: 'node table, columns accepted and decided',
     searchWords:
       'what is a proposal, difference between proposal number and value, ballot or value, what are they agreeing on',
+    runWords: 'two proposers want different values',
   },
   {
     word: 'round',
@@ -118,6 +121,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'A node has decided once it knows which value is chosen, because it counted a quorum of votes or was ' +
       'told by another node. Nodes decide at different times, but never on different values.',
     screenLocation: 'node table, column decided',
+    runWords: 'when is a value chosen, and when is it learned',
   },
   {
     word: 'vote',
@@ -144,6 +148,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'cluster.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
+    runWords: 'how does Paxos work, step by step',
   },
   {
     word: 'proposer',
@@ -151,6 +156,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
     screenLocation: 'node table, p0 and others',
+    runWords: 'what do proposers, acceptors and learners do',
   },
   {
     word: 'acceptor',
@@ -198,6 +204,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
     screenLocation: 'node table of a replicated log, r0 and others',
+    runWords: 'do all servers have the same data',
   },
   {
     word: 'state machine',
@@ -258,6 +265,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'A property of Paxos did not hold, such as "only one value is decided". Press v to see the property and the ' +
       'messages that prove the violation.',
     screenLocation: 'header',
+    runWords: 'why are there two phases',
   },
   {
     word: 'incarnation',
@@ -265,6 +273,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'A number that counts how often a node has started: each restart adds one. Messages carry it, so that nobody ' +
       'mistakes an old answer for a new one.',
     screenLocation: 'page of a node (Enter)',
+    runWords: 'an acceptor crashes and restarts',
   },
   {
     word: 'certificate',
@@ -277,6 +286,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'partition',
     text: 'A network fault that splits the nodes into groups. Messages arrive within a group, but not between groups.',
     screenLocation: 'list of faults (B)',
+    runWords: 'the network splits in two',
   },
   {
     word: 'p1a p1b p2a p2b',

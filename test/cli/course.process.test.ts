@@ -180,7 +180,8 @@ describe('course-kit', () => {
     const folder = path.join(course.folder, 'mine');
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'thesis.txt'), '');
-    const sentence = `${folder}: the folder contains thesis.txt; choose an empty folder, or an existing kit to overwrite`;
+    const advice = 'choose an empty folder, or an existing kit to overwrite';
+    const sentence = `${folder}: the folder contains thesis.txt; ${advice}`;
     expect(await run('course-kit', folder)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
     expect(readdirSync(folder)).toEqual(['thesis.txt']);
   });

@@ -231,6 +231,10 @@ test.each([
   expect(chosenEntry(withHomeFilter(home, typed))?.title).toBe(title);
 });
 
+test('a term opens a run that shows it', () => {
+  expect(chosenEntry(withHomeFilter(home, 'what is a value'))?.teaches[1]).toContain('different values. Who wins?');
+});
+
 test('every key leads on: the last word may be incomplete', () => {
   const titles = shownEntries(withHomeFilter(home, 'major')).map((entry) => entry.title);
   expect(titles).toContain('Why is a majority enough? Why not wait for all?');

@@ -183,9 +183,10 @@ export async function loadAllEntries(
       teaches: [answer, 'Press Enter to see the rule at work, and then what goes wrong without it.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
-    ...glossary.flatMap((term) =>
-      glossaryEntries(term, searchByWords(questions, searchedQuestionText, `${term.word} ${term.text}`).items[0]),
-    ),
+    ...glossary.flatMap((term) => {
+      const { runWords = `${term.word} ${term.text}` } = term;
+      return glossaryEntries(term, searchByWords(questions, searchedQuestionText, runWords).items[0]);
+    }),
     ...galleries.flatMap(({ group, exhibits }) =>
       exhibits.map(({ name, sentence, breaks, known }) => ({
         section: 'Break it' as const,
