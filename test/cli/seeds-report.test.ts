@@ -44,6 +44,10 @@ describe('the progress line', () => {
     );
   });
 
+  test('counts only the goals of this run', () => {
+    expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 goals');
+  });
+
   test('tells failures early, where a narrow terminal still shows them', () => {
     const failing = { ...half, failures: [failure('violated', 'held', null)] };
     expect(seedsProgressText(failing, 10_000, 50_000)).toContain('5,000 of 10,000 seeds, 1 FAILED, 50 s left');
