@@ -146,7 +146,7 @@ type HomeLine = {
 /** Texts that describe closed sections. A section without a text shows its first entry. */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
-  Questions: 'questions with answers: press / to search them',
+  Questions: 'questions and terms: press / to search them',
   Run: 'clusters',
   'Play by hand': '',
   'Break it': 'broken versions of Paxos, each with a run that fails',
