@@ -232,8 +232,8 @@ export class CausalOrder {
   }
 
   /**
-   * Finds out whether a restarted process depends on an unreported step. It can depend on earlier steps only through
-   * what it recovers from its disk. Returns the node that took the unreported step, or null if there is no such step.
+   * Checks whether the state that a restarted node recovered from its disk depends on an unreported step. Only the disk
+   * matters, since nothing else survives a restart. Returns the node that took the unreported step, or null.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -295,8 +295,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, from newest to oldest. Stops after an incarnation that has already had a
-   * record delivered. Older incarnations need no check, since that record has already waited for them.
+   * Yields the node's earlier incarnations, from newest to oldest. The last one yielded is the newest incarnation with
+   * a delivered record. That record has already waited for all older incarnations, so they need no second check.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -83,9 +83,9 @@ export class Violations {
   }
 
   /**
-   * Adds a violation: an event that must come before `second` is missing. The event's record may just be lost if the
-   * trace has a gap, or if `second` causally follows a step that a killed process never reported. In these cases the
-   * verdict becomes unknown instead.
+   * Reports that an event which must come before `second` is missing. Normally this is a violation. But the event might
+   * have happened, and only its record is lost. So the verdict becomes unknown instead in two cases: the trace has a
+   * gap, or `second` causally follows a step that a killed process never reported.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -99,9 +99,9 @@ export class Violations {
   }
 
   /**
-   * Adds a violation for an event that never happened. The caller must be sure that its record cannot still arrive:
-   * every process that could report the event has reported all its steps. After any call of `addUnknownReason`, this
-   * function adds nothing, since records may be missing.
+   * Adds a violation for an event that should have happened but did not. Call this only when the event's record can no
+   * longer arrive: every process that could report the event must have reported all its steps. Does nothing once
+   * `addUnknownReason` has been called, since records may then be missing.
    */
   addNeverReportedEvent(
     property: PropertyName,

@@ -17,9 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may build on an earlier schedule only if their numbers differ by at least this much. For example, schedule
- * 20 may build on schedules 0 to 4. So this many schedules can run in parallel, and a seed still gives the same search
- * on every machine.
+ * Keeps the search deterministic although this many schedules may run in parallel. A schedule builds only on schedules
+ * whose numbers are lower by at least this much: schedule 20 may build on schedules 0 to 4. So it does not matter which
+ * of the parallel schedules finishes first, and a seed gives the same search on every machine.
  */
 export const scheduleDistance = 16;
 
@@ -43,7 +43,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan of a schedule. All schedules up to `schedule - scheduleDistance` must have been passed to `learn`.
+   * Returns the plan for the schedule with this number. The plan may build on the schedules up to number
+   * `schedule - scheduleDistance`, so `learn` must already have been called for all of them.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;

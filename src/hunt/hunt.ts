@@ -42,7 +42,10 @@ export type Habits = {
 
 /** Time without output after which a program counts as permanently silent. */
 const patienceMs = 5_000;
-/** For programs with timers, `patienceMs` is shortened to this multiple of their longest pause between two outputs. */
+/**
+ * Shortens the wait for programs with timers. The hunt waits at most this many times as long as the longest pause that
+ * it has measured (`longestPauseMs`), and never longer than `patienceMs`.
+ */
 const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.

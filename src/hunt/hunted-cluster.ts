@@ -33,9 +33,9 @@ export type HuntedProgram = {
   /** The folder of the hunt. Each node of each cluster has a subfolder. */
   readonly folder: string;
   readonly environmentMarker: string;
-  /** How long to wait for silent programs to send a message on their own, for example on a timer. */
+  /** Timeout when all programs are idle, and the hunt waits for one to send a message, for example on a timer. */
   patienceMs: number;
-  /** The longest time that the hunt has waited before a program sent a message on its own. 0 if no program has. */
+  /** The longest such wait that ended with a message. 0 if no program has sent a message on its own yet. */
   longestPauseMs: number;
 };
 
@@ -190,8 +190,9 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command of the schedule and returns it, or returns null if it is impossible. `deliver` and `lose` may
-   * take a similar message instead of the one named. The returned command then has the `words` of the message taken.
+   * Performs a command of the schedule and returns it. Returns null if the command is impossible. If `deliver` or
+   * `lose` does not find the exact message, it takes another one of the same type (see `perform`). The returned command
+   * then has the `words` of that other message.
    */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {
@@ -459,7 +460,7 @@ export class HuntedCluster {
     }
   }
 
-  /** The time of the run. A schedule has no clock, so each command takes one second. */
+  /** Returns a made-up time for the trace records. A schedule has no clock, so each command counts as one second. */
   #nowMs(): number {
     return this.#commandCount * 1_000;
   }

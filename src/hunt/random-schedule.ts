@@ -1,7 +1,7 @@
 /**
- * Creates a random schedule while it is played. Each message gets a random delay, counted in commands. The message that
- * is due first is delivered next. Most delays are short and a few are very long, since many bugs of consensus need a
- * message that arrives very late.
+ * Plays a random schedule, choosing each command as it goes. A schedule has no clock: time is the number of commands so
+ * far, such as "deliver" or "kill". Each message gets a random delay, and the message that is due first is delivered
+ * next. Most delays are short and a few are very long, since many consensus bugs need a message that arrives very late.
  */
 import type { Random } from '../faults/random.js';
 import type { HostedWorkload } from '../hosted/workloads.js';
@@ -31,13 +31,13 @@ type PlannedCommand = { readonly due: number; readonly command: () => HuntComman
 
 const spreadMax = 7;
 const commandsMax = 1_000;
-/** If a program refuses a request, a new request follows this many commands later. */
+/** Delay before a new request is sent in place of a refused one, counted in commands of the schedule. */
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
 /**
- * Time limit for a schedule of programs with timers. Such programs send heartbeats without end, and each step takes
- * real time.
+ * Limits the real time of one schedule if the programs have timers. Such programs send heartbeats without end, and each
+ * step takes real time.
  */
 const timedScheduleMsMax = 5_000;
 
@@ -72,8 +72,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Each link gets a fixed random exponent n, so that some links are always slow. A message on the link is delayed for
-   * between 2^(n-1) and 2^n commands of the schedule.
+   * The delay exponent of each link. It is drawn once, so that some links are always slow. For example, with exponent
+   * 4, each message on the link is delayed by 8 to 16 commands of the schedule.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {

@@ -249,7 +249,10 @@ class AnswerFinder {
     }
   }
 
-  /** Matches a started operation with its request. The client node may have added "say", or replaced r3 with 3. */
+  /**
+   * Finds the request for an operation that a client node has started. Their texts may differ: the client node may put
+   * "say" before a chat message, or turn "add r3" into "add 3" in a membership change.
+   */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);
     const request = this.#waiting.find((each) => each.client === client && wasTypedAs(each.operation));

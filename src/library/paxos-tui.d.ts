@@ -80,7 +80,7 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
  */
 type Invariant<Node> = { holds(nodes: readonly Node[]): boolean }['holds'];
 
-/** A node of a protocol. Each function returns a list of effects that the node then causes. */
+/** A node of a protocol. Each method handles an event, and returns the effects to carry out, such as sends. */
 export interface ProtocolNode<Message = unknown> {
   start?(): readonly ProtocolEffect[] | undefined;
   message?(from: number, message: Message): readonly ProtocolEffect[] | undefined;

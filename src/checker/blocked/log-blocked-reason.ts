@@ -167,8 +167,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Records a new leader. Forgets the membership changes that the old leader was waiting for, since the new one reports
-   * its own.
+   * Records a new leader. Clears `incompleteChange` and `blockedChange`, since the old leader reported them. If a
+   * membership change is still stuck, the new leader reports it again.
    */
   #adopted(leader: NodeId): void {
     this.hasLeader = true;
@@ -197,8 +197,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. Slots that only stopped replicas have applied must be
-   * decided again.
+   * Returns the first slot that no running replica has applied. Stopped replicas are ignored, even if they are further
+   * ahead. They cannot pass on their decisions, so the running replicas need a quorum to decide those slots again.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -206,7 +206,7 @@ export class LogBlockedReason {
     return living.length === 0 ? this.nextSlot : Math.max(...appliedBelow);
   }
 
-  /** Returns the configurations of the slots from `next` on, which are still to be decided. */
+  /** Returns the configurations that are still needed: the one for slot `next`, and all later ones. */
   #configurationsFrom(next: number): readonly MemberConfiguration[] {
     return this.configurations.filter((_, index, all) => (all[index + 1]?.from ?? next + 1) > next);
   }
@@ -396,9 +396,11 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * If some members have lost their disks, returns a sentence ending that says which members must come back. These are
- * the silent members that still have their disks. If they are too few for a quorum, the text says that the log cannot
- * continue. Replacing a lost disk would not help, since that is a membership change and needs a quorum itself.
+ * Says which members must come back for a quorum, as the end of a sentence: ", so r1 must come back". Returns an empty
+ * text if no member has lost its disk.
+ *
+ * Only members that still have their disks can help. If there are too few of them, the text says that the log cannot
+ * continue. A member without its disk cannot be replaced either, since a membership change needs a quorum itself.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -4,8 +4,9 @@
  * - A quorum has more than half of all possible acceptors, not only of those that are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
  * - Each configuration that an acceptor stores has a higher number than the one before.
- * - An acceptor remembers the latest configuration that it knows to be active. It stores no later configuration that
- *   lacks one of these members. So a member stays forever once a quorum knows that its configuration is active.
+ * - An acceptor remembers the latest configuration that it knows to be active. It stores a new configuration only if
+ *   the new one keeps all members of that active one. So once a quorum knows that a configuration is active, its
+ *   members can never be removed.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
@@ -74,8 +75,8 @@ export class ConfigurationChecker {
   ): void {
     const heeded = this.#latestActive.get(acceptor);
     const left = heeded === undefined || isInForce ? [] : membersMissingIn(heeded, configuration);
-    // The acceptor may have stored a configuration that never became active. The active one with the same number then
-    // replaces it.
+    // A new configuration normally needs a higher number. The exception: the acceptor stored a configuration that never
+    // became active. The active configuration with the same number may then replace it.
     const isLater =
       configuration.number > before.configuration.number ||
       (isInForce && configuration.number === before.configuration.number);

@@ -225,8 +225,8 @@ function firstChosenProposal(events: DecreeEvents, value: string, quorum: number
 }
 
 /**
- * Returns the proposals through which the value was adopted, beginning with the chosen one. Each has a lower ballot
- * than the one before it, so the chain ends.
+ * Traces the chosen value back through the ballots. The list begins with the chosen proposal. Next comes the proposal
+ * from which its proposer adopted the value, and so on. The loop ends, since it follows only ever lower ballots.
  */
 function adoptionChainOf(events: DecreeEvents, chosen: Proposal): readonly ProposalOrigin[] {
   const links: ProposalOrigin[] = [];

@@ -1,6 +1,7 @@
 /**
- * Checks the files that a run of the course wrote. It runs the three checks of the course's harness, and additional
- * ones, since programs without consensus can pass those three.
+ * Checks the files of proposed and learned values from a run of the university course's assignment. The course's own
+ * harness has three checks, but even programs without consensus can pass them. So this file runs those three and adds
+ * further checks.
  */
 import { quoteBytes } from '../../views/byte-words.js';
 import { formatList, formatQuantity } from '../../views/words.js';
@@ -235,7 +236,7 @@ export type CourseCheck = {
   /** The number of the check in the course; null for an additional check. */
   readonly number: 1 | 2 | 3 | null;
   readonly state: 'OK' | 'Failed' | 'not asked';
-  /** Whether this check must fail, because too few acceptors were running. */
+  /** Whether this check is expected to fail: too few acceptors were running to decide any value. */
   readonly mustFail: boolean;
   /** A sentence without a full stop. */
   readonly text: string;

@@ -17,7 +17,10 @@ import { getOrAdd } from '../../paxos/update.js';
 type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
-  /** Follows `submittedCount` while a quorum of acceptors is running, and is frozen while there is no quorum. */
+  /**
+   * A copy of `submittedCount` from the latest time when a quorum of acceptors was running. A learner may print the
+   * value at most this often, since later submissions cannot have been decided.
+   */
   countWithQuorum: number;
 };
 

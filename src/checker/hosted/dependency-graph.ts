@@ -61,10 +61,12 @@ export class DependencyGraph {
   }
 
   /**
-   * Returns the edges of a path that goes back in real time: the path's last transaction was answered before its first
-   * one began. Returns null if the search finds no such path. In a graph with cycles the search may miss a path, but
-   * then `findCycle` finds a violation. Looking for one jump back in time is enough, since a violation with several
-   * jumps always contains a path with a single jump.
+   * Finds a path that contradicts real time: the path's last transaction was answered before its first one began.
+   * Returns the edges of the path, or null if the search finds no such path.
+   *
+   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. A violation may also
+   * involve several real-time orderings ("A was answered before B began"). It needs no search of its own, since it
+   * always contains a path that contradicts a single one.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);

@@ -132,7 +132,10 @@ const matchesForm = {
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
-/** Whether an answer repeats all operations of the transaction, with results in place of the reads. */
+/**
+ * Whether an answer lists the same operations as the requested transaction, in the same order. Writes must be
+ * unchanged. Each read must have a result that `isResult` accepts.
+ */
 const matchesTransaction = (answer: unknown, asked: unknown, isResult: (found: unknown) => boolean): boolean =>
   Array.isArray(answer) &&
   Array.isArray(asked) &&

@@ -256,7 +256,8 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
   const finding = checkLinearizable(accesses);
   if (finding === null) return searchLinearization(accesses);
   if (finding !== false) return finding === true ? 'fits' : finding;
-  // Binary search works here: if a history has no possible order, further operations cannot create one.
+  // Finds the first answer that fits no order, by binary search over the prefixes of the history. This works because
+  // once a prefix is not linearizable, no longer prefix is linearizable either.
   const ends = accesses.flatMap(({ operation }) => operation.completion?.index ?? []).sort((a, b) => a - b);
   let [from, to] = [0, ends.length - 1];
   while (from < to) {
@@ -283,7 +284,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // The loop tries the latest moment first. `earliest` is the earliest write whose value was read after the moment.
+  // Tries to cut the history just before `spans[at]`, beginning with the latest possible cut. The operations after the
+  // cut have read certain values. `earliest` is the oldest write of any of these values.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -332,8 +334,8 @@ const accessesKnownAt = (accesses: readonly Access[], place: number): readonly A
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
 /**
- * Searches for an order by trying all possible states. This search is slower, but also works if a value was written
- * twice.
+ * Searches for a linearization by trying all possible states. This is slower than `checkLinearizable`, but also works
+ * if a value was written twice.
  */
 function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | { readonly until: number } {
   const all = withoutUnseenWrites(accesses);
@@ -372,8 +374,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether a write (the second argument) may explain the answer of the operation `one`. A write cannot explain a failed
- * `cas` if its value was certainly overwritten before the `cas` began.
+ * Whether the operation `one` may have seen the value of a write (the second argument). For a failed `cas`, the result
+ * is false if that value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;
@@ -428,8 +430,8 @@ function historyEventsOf(
 }
 
 /**
- * The register as a state machine, whose state is its value. An operation is impossible in a state that contradicts its
- * answer.
+ * Models the register for the search. The state is the register's value. An operation gets `impossibleResult` if its
+ * recorded answer does not fit the state: for example, a read returned 3, but the state is 4.
  */
 function createRegisterModel(accesses: readonly Access[]): SequentialModel {
   return {

@@ -182,9 +182,11 @@ function boundsOf(
 }
 
 /**
- * Picks the failed `cas` about which the search makes its next assumption. Normally this is the first failed `cas` that
- * fits nowhere in `order`. If that `cas` already has an assumption, an earlier failed `cas` may be in its way. So an
- * earlier `cas` without an assumption is preferred in that case. Returns null if every failed `cas` fits.
+ * Tries to give each failed `cas` a position in `order` at which the register does not have the expected value. Returns
+ * null if this succeeds. Otherwise returns the `cas` about which the search should make its next assumption.
+ *
+ * Normally that is the first `cas` without a position. But the search may already have made an assumption about it (it
+ * is in `decided`). An earlier `cas` may then be in its way, so an earlier one that is not in `decided` is preferred.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -254,8 +256,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // `told` has the unanswered writes whose value some failed `cas` expected, and each of them is tried. The other
-    // unanswered writes are interchangeable here, so only the earliest is tried.
+    // Picks the unanswered writes that are worth trying. If some failed `cas` expected the value of a write, that write
+    // is always tried (`told`). All other writes are interchangeable here, so only the earliest is tried (`first`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -74,11 +74,17 @@ type Anomaly = {
   readonly keys: ReadonlySet<KeyHistory>;
 };
 
-/** The history is judged again when it has grown by this ratio, so that all judgements together take linear time. */
+/**
+ * The whole history is checked again each time that it has grown by this share (0.5 means by half). The checks thus
+ * become rarer as the history grows, and their total time stays linear.
+ */
 const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
-/** Several writes may follow a read in an unknown order. The read then gets edges to at most this many writes. */
+/**
+ * Limits the edges in the dependency graph. A read needs an edge to the next write of its key. If the order of the
+ * later writes is unknown, the read gets an edge to each of them, but to no more than this many.
+ */
 const unorderedWritesMax = 8;
 
 const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
@@ -225,7 +231,7 @@ export class TransactionChecker implements WorkloadChecker {
     const invented = values.find((value) => !key.writers.has(value));
     if (invented !== undefined) {
       const what = `read ${shortenedText(invented)} from key ${key.name}, but nobody had written that value yet`;
-      // Many languages have 0 as the value of a missing key, so programs return it by mistake.
+      // A read of 0 gets a hint, since it is a common mistake: in many languages, a map returns 0 for a missing key.
       const hint = invented === '0' ? ': reading a key that has no value must return null' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);
       return;
@@ -405,7 +411,7 @@ export class TransactionChecker implements WorkloadChecker {
     return undefined;
   }
 
-  /** Returns the transactions that read a version and then wrote the same key, by version. */
+  /** Finds the transactions that read a key and then wrote it. Groups them by the version that they read. */
   #replacements(): ReadonlyMap<string, Replacement> {
     const replacements = new Map<string, Replacement>();
     for (const transaction of this.#transactions) {
@@ -430,7 +436,10 @@ export class TransactionChecker implements WorkloadChecker {
     return replacements;
   }
 
-  /** Returns the anomalies that one read or two transactions prove, without a cycle of dependencies. */
+  /**
+   * Returns the anomalies that need no search for cycles, such as reading a value of an aborted transaction. One read
+   * or two transactions are enough to prove each of them.
+   */
   #findWrongReads(): readonly Anomaly[] {
     const found = new Map<string, Anomaly>();
     const report: ReportAnomaly = (model, key, sentence, ...transactions) => {
@@ -485,8 +494,9 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads of one list that show different orders. If the orders differ even without the elements of aborted
-   * transactions, every model forbids this.
+   * Reports two reads of one list that show different orders. If the reads disagree about the elements of committed
+   * transactions, this violates even `read-uncommitted`. If they differ only because of aborted or unanswered
+   * transactions, it violates `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);

@@ -109,9 +109,9 @@ export class ClientChecker {
   }
 
   /**
-   * Stops waiting for the missing calls of this client, and judges the decided commands that they belong to. `origin`
-   * is a step that the client has reported. If a command was executed before that step, the record of its call can no
-   * longer arrive.
+   * Judges this client's decided commands for which no call was reported. `origin` is a step that the client has just
+   * reported. Only commands that were executed before that step are judged. A client reports its steps in order, so the
+   * records of their calls would have arrived by now.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -137,7 +137,7 @@ export class ClientChecker {
     this.#judgeAnswer(asked, false);
   }
 
-  /** Records that a replica answered a read from the state below slot `index`. */
+  /** Records that a replica answered a read. The replica had applied all slots below `index` at that time. */
   recordServedRead(session: number, sequence: number, index: number, origin: EvidenceRecord): void {
     const asked = this.#sessions.get(session)?.get(sequence);
     if (asked === undefined) return;
@@ -393,8 +393,8 @@ const withoutDiskIds = (operation: string): string =>
     : operation;
 
 /**
- * Whether a decided operation is the requested one. Disk ids are not compared, since the leader adds the disks of
- * joining nodes. The leader changes nothing else.
+ * Whether the decided operation is the one that the client requested. The two may differ in one way only: in a
+ * membership change, the leader adds the disk id of each joining node ("add 3" becomes "add 3:DISK").
  */
 function matchesInvokedOperation(invoked: string, decided: string): boolean {
   if (invoked === decided) return true;
@@ -409,11 +409,11 @@ function matchesInvokedOperation(invoked: string, decided: string): boolean {
 export type ReceivedAnswer = {
   readonly result: string;
   readonly origin: EvidenceRecord;
-  /** Whether the answer follows from a step that was lost with a killed process. */
+  /** Whether the answer causally depends on a step that a killed process never reported. */
   readonly followsLostStep: boolean;
 };
 
-/** A read that a replica answered from the state below `slot`. */
+/** A read that a replica answered when it had applied all slots below `slot`. */
 export type ServedRead = { readonly slot: number; readonly origin: EvidenceRecord };
 
 /** An operation that a client requested, and everything that is known about it so far. */
@@ -482,9 +482,10 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Checks a read: its answer must match some state of the log that the read could have seen. Otherwise reports a
-   * violation. The checker may not know all of those states yet. So before it reports, it waits until a later operation
-   * has a position in the log. "Later" means that the operation began after the read was answered.
+   * Checks that the answer of a read matches some state that the read could have seen. If no known state matches, the
+   * right state might still be unknown to the checker. So the check waits for an operation that began after the read
+   * was answered. Once that operation has a position in the log, the checker knows all states that the read could have
+   * seen, and reports a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

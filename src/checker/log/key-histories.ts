@@ -46,7 +46,7 @@ export class KeyHistories {
   #model: SequentialModel | null;
   readonly #keys = new Map<string, KeyHistory>();
   readonly #pendingCalls = new Map<string, { readonly id: number; readonly key: string; readonly operation: string }>();
-  /** For each client, all answers that have the time of its latest answer. */
+  /** For each client, the time of its latest answer, and the ids of all its operations answered at that time. */
   readonly #lastAnswers = new Map<NodeId, { readonly atMs: number; readonly ids: number[] }>();
   #ids = 0;
   #nowMs = 0;
@@ -88,7 +88,7 @@ export class KeyHistories {
     update(this.#historyOf(this.#model, key, ''), { isAbandoned: true, pendingEvents: [] });
   }
 
-  /** Ends the whole check, since earlier events are missing. The checks with the log still apply. */
+  /** Stops checking all keys, since earlier events are missing. Checks that use the replicated log still run. */
   stopJudging(): void {
     this.#model = null;
     this.#keys.clear();

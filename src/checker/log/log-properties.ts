@@ -281,7 +281,8 @@ export class LogProperties {
   #judgeSeat(history: SlotHistory, { ballot, digest }: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
     if (this.isBroadcast) return;
     const configuration = this.configurations.configurationAt(history.slot);
-    // A member that votes with a new disk is not reported, since no node counts this vote.
+    // Only node ids are compared, not disks. A member that votes with a new disk causes no violation here, since no
+    // node counts its vote.
     if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
     const label = this.violations.label(acceptor.node);
     const value = batchOrDigestText(digest, valueTextOf(history, digest));

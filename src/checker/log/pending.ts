@@ -1,7 +1,9 @@
 /**
- * Tracks the time up to which each node has reported everything. The protocol events of different nodes arrive in no
- * particular order. For example, a leader's event may mention a promise before the acceptor's own event has arrived.
- * The check then waits until the acceptor has reported a later time, or has ended.
+ * Contains the checks that must wait for the records of other nodes. The protocol events of different nodes arrive in
+ * no particular order. For example, a leader may report that it counted a promise before the acceptor's own report of
+ * that promise arrives. The check then waits until the acceptor has sent a record with a later timestamp, or has ended.
+ *
+ * `ReportTimes` tracks the time up to which each node has reported everything.
  */
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
 import type { Clocks } from '../clocks.js';
@@ -63,8 +65,8 @@ export class ReportTimes {
   }
 }
 
-// At trace level `decisions`, compares the promises that a leader claims to have counted with those that acceptors
-// reported. Acceptors must have given each counted promise.
+// Checks that each promise which a leader claims to have counted was really given: the acceptor must have reported that
+// promise, too. Used at trace level `decisions`.
 
 type CountedPromise = {
   readonly leader: NodeId;
@@ -104,8 +106,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Retries the waiting checks of promises that a leader counted. If the acceptor has not reported such a promise, the
-   * check waits until the acceptor reports a time after the count. With `isOver`, no check waits any longer.
+   * Looks again for the acceptor's report of each promise that a leader counted. A missing report may still arrive. It
+   * becomes a violation once the acceptor has reported all its steps up to the time when the leader counted the
+   * promise, or once the trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -151,8 +154,8 @@ type PendingQuorum = {
 };
 
 /**
- * Maximum number of checks that may wait for votes. The limit does not hide a bug that applies slot after slot without
- * a quorum: that violation is reported long before the limit is reached.
+ * Maximum number of checks that may wait for votes. Further slots are not checked. A bug that applies many slots
+ * without a quorum is still found: the first of these slots is reported long before the limit is reached.
  */
 const pendingQuorumsMax = 10_000;
 
@@ -207,8 +210,8 @@ export class PendingQuorums {
   }
 
   /**
-   * Retries the waiting quorum checks. A check can finish once every member whose vote is missing has reported a time
-   * after the slot was applied. With `isOver`, the trace has ended, and no check waits any longer.
+   * Retries the waiting quorum checks. A check waits for the members whose votes are missing, until they have reported
+   * all their steps up to the time when the slot was applied. With `isOver`, the trace has ended, and no check waits.
    */
   reviewPendingQuorums(isOver: boolean): void {
     for (const claim of this.#pending.values()) this.#judgeQuorum(claim, isOver);
@@ -230,9 +233,9 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // Finds the members whose votes may still be missing ("silent"). Several ballots may have proposed this value, and
-    // votes from different ballots do not add up to a quorum. So a member is silent if any of these ballots lacks its
-    // vote.
+    // Finds the "silent" members, whose votes for this value might still arrive. The value may have been proposed in
+    // several ballots, and each ballot needs a quorum of its own. So a member is silent unless it has voted in all of
+    // these ballots.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

@@ -19,8 +19,8 @@ type PropertyDescription = {
   /** The apps for which the property is checked. Absent if it is checked for all. */
   readonly apps?: readonly AppName[];
   /**
-   * The sentence for an atomic broadcast. Null if the property is not checked there. Absent if the sentence is the
-   * same.
+   * Replaces `sentence` in an atomic broadcast. Null means that broadcasts do not check this property. If the field is
+   * absent, `sentence` is used.
    */
   readonly broadcastSentence?: string | null;
   /** Set if only atomic broadcasts have the property. */

@@ -204,8 +204,8 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
-    // A vote may be missing from the disk if the disk has the slot's decided value, or a snapshot that covers the slot.
-    // But if the disk has a vote with the same ballot, that vote must always have the same value.
+    // The disk may lack the vote if it has the slot's decided value, or a snapshot that covers the slot. But a vote
+    // with the same ballot and a different value (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

@@ -47,7 +47,7 @@ export type ReplayListener = {
   onMalformedSlot(slot: number, origin: EvidenceRecord): void;
   /** Called if the sequence number was used for another operation before. */
   onReusedNumber(slot: number, command: Command, before: string, origin: EvidenceRecord): void;
-  /** Called after a slot at which every replica takes a snapshot. All lower slots are executed. */
+  /** Called with the checker's own snapshot, at each point of the log where the replicas take theirs. */
   onSnapshot(snapshot: Snapshot, origin: EvidenceRecord): void;
 };
 
@@ -160,8 +160,8 @@ export class LogReplay {
   }
 
   /**
-   * Returns the result of a read from the state below the slot. Returns null if that state is not known yet, or no
-   * longer stored.
+   * Executes a read on the state that the app had just before `slot`, and returns the result. Returns null if that
+   * state is not known yet, or no longer stored.
    */
   readStateBelow(slot: number, operation: string): string | null {
     if (slot > this.nextSlot) return null;

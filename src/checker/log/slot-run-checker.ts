@@ -53,7 +53,7 @@ type SlotRunCheckerOptions = {
   readonly isClient: (node: NodeId) => boolean;
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
-  /** Whether the events since this dashboard attached can be judged without the earlier ones. */
+  /** Whether the checks still work if this dashboard attached in the middle of the run and missed earlier events. */
   readonly ignoresEventsBeforeTrace: boolean;
 };
 
@@ -206,7 +206,7 @@ export class SlotRunChecker {
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
-    if (incarnation === 1) return; // If steps of this incarnation are missing, they are reported as a gap instead.
+    if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
     const text = `no record shows what ${this.violations.label(node)} did before incarnation ${incarnation}`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }

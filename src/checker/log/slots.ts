@@ -19,7 +19,7 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Without a quorum, the latest vote, or null if there is none. */
   lastVote: EvidenceRecord | null;
-  /** The number of voters up to and including `lastVote`. */
+  /** The length of `voters` just after `lastVote` was counted. The evidence names only these voters. */
   votesAtLastVote: number;
   /** Whether the leader's own proposal was already checked. */
   isProposalJudged: boolean;
@@ -116,7 +116,7 @@ export class SlotLedger {
   /** Drops the histories of slots far below this one. */
   retireSlots(highestApplied: number): void {
     const floor = highestApplied - liveSlotsMax;
-    // Many slots are dropped at once, so that most calls do nothing.
+    // For speed, waits until 1,024 slots can be dropped together. Most calls return here.
     if (floor < this.#floor + 1_024) return;
     for (const [slot, { firstAppliedBy, historyHash, chosen }] of this.#whole) {
       const isUnsettled = firstAppliedBy !== null && chosen === null;
@@ -177,8 +177,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The configurations of all slots below this one are known. This bound is `window` slots ahead of the applied slots,
-   * since a membership change takes effect only `window` slots later.
+   * The configurations of all slots below this one are known. A membership change takes effect only `window` slots
+   * after its own slot. So the configurations are known for `window` slots beyond the highest applied slot.
    */
   #configurationsKnownBelow = 0;
 

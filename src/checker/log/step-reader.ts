@@ -106,7 +106,7 @@ function readEffect(logProperties: LogProperties, record: StepRecord, effect: Ef
   }
 }
 
-/** Returns the text of a snapshot from the step that reports the snapshot. The same step persists the text. */
+/** Returns the text of the snapshot at `slot` that this step wrote to disk; null if the step wrote none. */
 function persistedSnapshotText({ effects }: StepRecord, slot: Slot): string | null {
   for (const effect of effects) {
     if (effect.type !== 'persist' || effect.record.type !== 'checkpoint') continue;
@@ -351,9 +351,9 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Records that a node has learned from a message that all slots below `below` are decided. The trace records of the
- * node that counted the votes are lost. So the checker may not have seen these votes yet: the acceptors' own records
- * may still arrive.
+ * Records that a node knows of decisions whose votes the checker may not have seen yet. A message told the node that
+ * all slots below `below` are decided, but the trace records of the node that counted the votes are lost. The
+ * acceptors' own records of these votes may still arrive.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -199,8 +199,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Infers steps of the sender from its message, if their report is lost. The order of received messages does not
-   * matter.
+   * Reconstructs what a sender did from the message that it sent. This is needed if the sender's own trace record is
+   * lost. The messages may be passed in any order.
    */
   #inferFromMessage(record: StepRecord, cause: MessageKey, message: Message): void {
     if (!('decree' in message)) return;
