@@ -101,8 +101,9 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // Disconnects a viewer in two cases. If its send buffer is empty, nothing is lost: the kernel still delivers
-        // the bytes that it holds. If the buffer has not changed since the last check, the viewer has stopped reading.
+        // Disconnects a viewer if waiting longer would not help. There are two cases:
+        // - Our send buffer is empty. Nothing is lost, since the kernel still delivers the bytes that it holds.
+        // - Our send buffer has not changed since the last check. The viewer has stopped reading.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }

@@ -103,9 +103,7 @@ export class Journal {
     };
   }
 
-  /**
-   * Sets the path of the kept recording. `close` copies the recording to this path before the run folder is removed.
-   */
+  /** Keeps the recording after the run: `close` will copy it to `path` before the run folder is removed. */
   keepRecordingAt(path: string): void {
     this.#keptPath = path;
   }

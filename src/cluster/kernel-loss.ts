@@ -17,7 +17,7 @@ export type KernelDropRule = MulticastGroup & {
 export type PacketLossPlan =
   | {
       readonly ok: true;
-      /** The preset without the message loss that the kernel causes instead. */
+      /** The preset for the workers. The loss rule that the kernel takes over has been removed from it. */
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
@@ -25,8 +25,9 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Splits the message loss of a preset between the kernel and the workers. The kernel knows only multicast groups, so it
- * can cause only the loss on all links. The workers cause the loss on certain links and of certain message types.
+ * Splits the message loss of a preset between the kernel and the workers. The kernel can only drop datagrams for a
+ * whole multicast group, so it takes over only a loss rule that applies to all messages. Rules for specific links or
+ * message types stay with the workers.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

@@ -71,7 +71,7 @@ export async function withMulticastGroups(preset: Preset, cluster: string): Prom
  */
 function multicastAddressOf(cluster: string, index: number): string {
   const high = Number.parseInt(cluster.slice(0, 2), 16);
-  // The last byte of the address is from 4 to 251. The four groups of a run have successive values.
+  // The four groups of a run get consecutive addresses. The last byte always lies between 4 and 251.
   const low = 4 + 4 * (Number.parseInt(cluster.slice(2, 4), 16) % 62) + index;
   return `239.255.${high}.${low}`;
 }

@@ -48,7 +48,10 @@ export type RunFolder = {
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
 const traceFileName = 'trace.ndjson';
-/** If the lock of a folder cannot be checked, the folder is removed after it has not changed for this time. */
+/**
+ * A run folder counts as abandoned, and is removed, if nothing in it has changed for this long. This rule applies only
+ * if we cannot check the folder's lock.
+ */
 const abandonedFolderAgeMs = 3 * 24 * 3_600_000;
 
 export function runtimeFolderPath(): string {
@@ -296,9 +299,12 @@ export function startRunFolderGuard(options: {
   readonly guardPath: string;
   readonly folder: RunFolder;
   readonly teardown: Teardown;
-  /** Returns the journal, in which an early end of the guard is recorded. */
+  /** Returns the journal. If the guard exits unexpectedly, a warning is recorded in it. */
   readonly journal: () => Journal;
-  /** Says what may remain, such as "workers may keep running", if this program is killed while no guard process runs. */
+  /**
+   * The end of the warning "if this program is killed, ...", for example "workers may keep running". The user gets this
+   * warning if the guard exits unexpectedly.
+   */
   readonly leftoverWarning: string;
 }): OrphanGuard {
   const { guardPath, folder, teardown, journal, leftoverWarning } = options;

@@ -161,7 +161,7 @@ async function drainLink(link: WorkerLink): Promise<void> {
   clearInterval(timer);
 }
 
-/** The state of a worker. Null stands for a node without a process. */
+/** Returns the state of a node's process. Pass null if the node has no process. */
 export function processStateOf(worker: WorkerProcess | null): ProcessPhase {
   if (worker === null) return 'down';
   if (worker.requestedEnd !== null) return worker.requestedEnd === 'kill' ? 'killed' : 'stopping';
@@ -184,7 +184,7 @@ export type WorkerSlot = {
    * the worker may still be in flight.
    */
   portAndDisk: { readonly port: number; readonly disk: string } | null;
-  /** The first disk of this node. A node votes only with this disk, so a node that lost it no longer votes. */
+  /** The id of this node's original disk. If the node loses that disk, it must not vote any more. */
   votingDiskId: string | null;
   /** The latest state of the faults that survive a restart. Each new process receives them. */
   persistentFaults: NodeFaults;

@@ -89,8 +89,9 @@ export function createScheduler(options: {
   };
 
   /**
-   * Lets datagrams that were just read from the socket overtake overdue timers. These datagrams still have to wait out
-   * their artificial delay. So each overdue timer is postponed once, by the longest such delay at this pace.
+   * Postpones overdue timers, so that the datagrams just read from the socket are handled first. At a slower pace,
+   * every datagram gets an artificial delay before it is delivered. So each overdue timer is postponed once, by the
+   * longest such delay.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -185,7 +186,8 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // The alarm is set for the earliest timer or datagram. Most new ones are due later, so it often stays as it is.
+      // Keeps the alarm if its time is unchanged. This is common: the alarm is set for the earliest timer or datagram
+      // in the queue, and most new entries are due later.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

@@ -39,7 +39,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * The write that waits for earlier writes. At most one write waits, since the node runner writes one batch at a time.
+   * An `append` call that must wait until the records in `owed` have been written. At most one call waits, since the
+   * node runner writes one batch at a time.
    */
   let waiting: (() => void) | null = null;
 
@@ -72,8 +73,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // After the disk stops lying, it writes the records in `owed`. A torn batch during that write would overwrite
-      // them, so it is skipped.
+      // A disk that has just stopped lying may still be writing the records from `owed` (`isPaying`). A torn batch
+      // would overwrite those records, so we skip the torn batch.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

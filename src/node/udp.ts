@@ -21,8 +21,8 @@ export type ReceivedDatagram = {
 export type UdpSocket = {
   readonly port: number;
   /**
-   * Sends a datagram. If it is lost, the timers of the protocol send the message again. In a cluster on several hosts,
-   * `port` is an index into the socket's list of addresses.
+   * Sends a datagram without retrying; the protocol's timers resend lost messages. In a cluster on several hosts,
+   * `port` is not a UDP port but an index into the socket's list of addresses.
    */
   send(bytes: Uint8Array, port: number): void;
   /** Sends a datagram to a whole group. Only the sockets of an atomic broadcast have this function. */

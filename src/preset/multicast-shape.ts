@@ -12,7 +12,7 @@ export const defaultBroadcastSettings = { window: 64, batchMax: 256, acceptorsMa
 /** Maximum number of values that one client submits by itself. */
 const valuesMax = 1_000_000;
 
-/** The shape of a value. A number becomes the text that the user wrote. */
+/** The shape of a value that a client submits. A number is converted to a string: 42 becomes "42". */
 const valueShape = (() => {
   const message = expectedMessage(`a value on one line, at most ${operationLengthMax} bytes`);
   return v.pipe(

@@ -7,7 +7,10 @@ import { sectionsByShortName } from './multicast-shape.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 
-/** Applies the overrides in their order. An error names the override, not the file. */
+/**
+ * Applies the `--set` overrides in order. If an overridden value is invalid, the error message points to the `--set`
+ * option instead of the preset file.
+ */
 export function applyOverrides(source: UncheckedPreset, texts: readonly string[]): UncheckedPresetResult {
   const kind = presetKindOf(source.data);
   if (texts.some((text) => text.startsWith('app=')) && kind.ok && kind.kind !== 'log')
@@ -96,7 +99,8 @@ function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndV
   const isCount = key === 'clients' && rest.length === 0 && typeof value === 'number' && value >= 0 && value <= 1_000;
   if (!isCount || !Number.isInteger(value)) return { path, value };
   const clients = expandClientCounts(data);
-  // Without an existing client there is nothing to copy, so the number stays, and the later check refuses it.
+  // `clients=N` copies the preset's clients until there are N. If the preset has no client to copy, we leave the number
+  // in place, and the preset check rejects it later.
   if (clients.length === 0 && value > 0) return { path, value };
   return { path, value: Array.from({ length: value }, (_, index) => clients[index % clients.length]) };
 }

@@ -1,6 +1,7 @@
 /**
- * The presets of the program, as the build has parsed them. Parsing the YAML at run time would delay the home screen
- * and the command `presets` by 0.14 s. The text of each preset is stored, too, so that an edited file is parsed again.
+ * A cache of the built-in presets, parsed at build time. Parsing the YAML at run time would delay the home screen and
+ * the `presets` command by 0.14 s. The cache also stores each preset's text, so that we notice an edited file and parse
+ * it again.
  */
 import { readFileSync } from 'node:fs';
 import type { UncheckedPreset, UncheckedPresetResult } from './problem.js';

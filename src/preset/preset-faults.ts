@@ -275,7 +275,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
 type FaultFieldShapes = ReturnType<typeof faultFieldShapes>;
 export type PlannedFault = v.InferOutput<v.StrictObjectSchema<FaultFieldShapes, undefined>>;
 
-/** The keys of a planned fault that are not its action. */
+/** The keys that give the parameters of a planned fault. Every other key names an action, such as `kill`. */
 type FaultParameterKey = 'at' | 'wipe' | 'node';
 
 /** Functions that convert each action. The error message lists the actions in this order. */

@@ -5,8 +5,8 @@
 export type DataPath = readonly (string | number)[];
 
 /**
- * A mistake in a preset. `text` is the end of a sentence, such as: expected a duration such as 500ms or 2s, found
- * "soon".
+ * A mistake in a preset. `text` is the last part of the error message, for example:
+ * `expected a duration such as 500ms or 2s, found "soon"`.
  */
 export type Problem = { readonly path: DataPath; readonly text: string };
 

@@ -29,7 +29,7 @@ export const faultSoFar = ({ bytes, offset, fault }: ByteReader): ByteFault | nu
 export const faultAtEnd = (reader: ByteReader): ByteFault | null =>
   faultSoFar(reader) ?? (reader.offset < reader.bytes.length ? 'over-long' : null);
 
-/** Records a fault that only the caller can detect. An earlier fault stays. */
+/** Marks the input as invalid, for example if a decoded number is out of range. Only the first fault is kept. */
 export function recordFault(reader: ByteReader, fault: ByteFault): void {
   reader.fault = faultSoFar(reader) ?? fault;
 }

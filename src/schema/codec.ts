@@ -55,8 +55,8 @@ function createEncoding<Value extends object>(layout: FieldLayout<Value>, type: 
 type WithType = { readonly type: string };
 
 /**
- * The layouts of each type, by code. Disks and other versions contain these codes. So never change or remove a line,
- * and never use a code again.
+ * The layouts of each type, by code. Existing disks and other versions of this program depend on these codes. So never
+ * change or remove a line, and never reuse a code.
  * - A new type takes the next free code of its table.
  * - A new field of an existing type also takes the next free code: add a second layout with the new field at its end.
  *   Make the field optional in the type. A value without the field is written with the earlier layout.
@@ -71,7 +71,7 @@ export type LayoutTable<Value extends WithType> = {
 type LayoutWithCode<Value extends WithType> = Encoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** The field that the earlier layout does not have; null if there is no earlier layout. */
+  /** The field that this layout adds to the type's previous layout; null in the type's first layout. */
   readonly newFieldName: string | null;
 };
 

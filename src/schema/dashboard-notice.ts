@@ -10,8 +10,8 @@ export type DashboardNotice = {
   /** The TCP port of the dashboard. */
   readonly port: number;
   /**
-   * The address of the dashboard. The dashboard does not send it, since it does not know which of its addresses other
-   * hosts can reach.
+   * The address of the dashboard. A replica fills it in when it forwards the notice. The dashboard itself leaves it
+   * out, since it does not know which of its addresses other hosts can reach.
    */
   readonly address?: string;
   readonly startedAtMs: number;
@@ -35,7 +35,7 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
     const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
     return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
   } catch {
-    return null; // The bytes are not JSON, so the notice comes from a later version.
+    return null; // Not JSON. A notice is authenticated, so we assume that a later version of paxos-tui sent it.
   }
 }
 

@@ -79,7 +79,7 @@ export function encodeDatagram(header: Omit<DatagramHeader, 'type'>, message: Me
   return finishWriting(writer);
 }
 
-/** Writes the header up to `step`. This part is the same in all datagrams from one node to another. */
+/** Writes the header fields before `step`. They are the same in all datagrams from one node to another. */
 function writeHeaderStart(writer: ByteWriter, header: Omit<DatagramHeader, 'type' | 'step' | 'part'>): void {
   writeUint16(writer, magic);
   writeUint8(writer, datagramVersion);
@@ -205,7 +205,10 @@ export function datagramRefusalReason(
     readonly cluster: string;
     readonly configurationDigest: number;
     readonly bugs?: Bugs;
-    /** The multicast group that this node receives in an atomic broadcast, as a node id (`nodeIdForGroup`). */
+    /**
+     * The multicast group that this node listens to in an atomic broadcast. The header addresses a group by a special
+     * node id (`nodeIdForGroup`).
+     */
     readonly group?: NodeId;
   },
   peers: ReadonlyMap<NodeId, PeerAddress>,
@@ -213,7 +216,8 @@ export function datagramRefusalReason(
   if (header.cluster !== receiver.cluster) return 'other cluster';
   if (header.configurationDigest !== receiver.configurationDigest) return 'other configuration';
   if (receiver.group !== undefined && header.to === receiver.group) {
-    // Any process may join a group. The protocol itself checks which disks may vote.
+    // Any process may join a multicast group, so we check only that the sender's id belongs to a role. The protocol
+    // itself checks whether the sender's disk may vote.
     return groupOf(header.from) === null ? 'unknown sender' : null;
   }
   const sender = peers.get(header.from);

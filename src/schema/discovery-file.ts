@@ -33,7 +33,7 @@ export type DiscoveryRecord = {
 
 export type DiscoveryFile = { readonly folder: string; readonly path: string };
 
-/** The id of the user. The id is a number, since users in a container may have no name. */
+/** Returns the numeric id of the user. We do not use the user's name, since a user in a container may have none. */
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
@@ -71,8 +71,8 @@ export function findRunningHub(cluster: string): DiscoveryRecord | null {
 }
 
 /**
- * Creates the first folder in which a discovery file may be. Throws an error of one sentence if the folder may belong
- * to another user.
+ * Creates the folder to which discovery files are written (the first of `discoveryFolders`). Throws an error of one
+ * sentence if the folder might belong to another user.
  */
 export function prepareDiscoveryFolder(): void {
   const [folder] = discoveryFolders();

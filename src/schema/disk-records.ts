@@ -42,7 +42,10 @@ export const logRecordTable: LayoutTable<NonCheckpointRecord> = {
 };
 const logRecordCodec = createCodec<NonCheckpointRecord>(logRecordTable);
 
-/** Record types of a replicated log have codes from this number up. A checkpoint stores `code - firstLogRecordCode`. */
+/**
+ * The lowest code among the record types of a replicated log. Inside a checkpoint, the type of each record is stored as
+ * `code - firstLogRecordCode`.
+ */
 const firstLogRecordCode = 4;
 const logRecords: Encoding<readonly NonCheckpointRecord[]> = {
   write(writer, records) {
@@ -88,7 +91,7 @@ export function encodeDiskRecord(record: PersistRecord): Uint8Array {
   return finishWriting(writer);
 }
 
-/** Decodes a record. Never throws. `reason` is a phrase without a verb. */
+/** Decodes a record. Never throws. `reason` is a fragment for an error message, such as "unknown record type 99". */
 export function decodeDiskRecord(
   bytes: Uint8Array,
 ): { ok: true; record: PersistRecord } | { ok: false; reason: string } {

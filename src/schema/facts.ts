@@ -8,12 +8,15 @@ import type { Effect, Input, PersistRecord } from '../paxos/effect.js';
 import { digestOfText } from '../paxos/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
-/** Maximum length of a joined event. Without this limit, a long series would be copied again and again. */
+/**
+ * Maximum number of slots that are merged into one event. Each merge copies the event's list of digests, so without a
+ * limit a long list would be copied again and again.
+ */
 const digestsPerEventMax = 64;
 
 /**
- * Appends the events of a step to those of earlier steps. Proposals and votes for consecutive slots are joined. Most
- * steps have no events. Promises and votes are reported only after they are durable.
+ * Appends the protocol events of a step to `facts`; most steps have none. Proposals for consecutive slots are merged
+ * into one event, and so are votes. Promises and votes are reported only after they are durable.
  */
 export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effects: readonly Effect[]): void {
   const booted = input.type === 'boot' ? bootedEvent(input) : null;
@@ -59,7 +62,7 @@ function protocolEventOfRecord(record: PersistRecord): ProtocolEvent | null {
   return { type: 'accepted', ballot, first, digests: values.map(digestOfText) };
 }
 
-/** Returns the event for the start of a node. The result is null for nodes that decide single decrees. */
+/** Returns the event for the start of a node. Returns null if the node runs single-decree Paxos. */
 function bootedEvent({ disk, recovered }: Input & { type: 'boot' }): ProtocolEvent | null {
   if (disk === undefined) return null;
   const records = recovered.flatMap<PersistRecord>((record) =>

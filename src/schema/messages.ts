@@ -12,8 +12,9 @@ const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, con
 const { textUpTo, nullable, listOf } = encodings;
 
 /**
- * Maximum length of a value in UTF-8. A promise must have room for any accepted value. Otherwise the decree could never
- * be decided. So the maximum is the 65,507 bytes of a datagram without the header and the other fields of a promise.
+ * Maximum length of a value in UTF-8 bytes. A promise carries the accepted value and must fit into one datagram;
+ * otherwise the decree could never be decided. So the limit is a datagram's 65,507 bytes, minus the header and the
+ * other fields of a promise.
  */
 export const valueBytesMax = 65_432;
 /**
@@ -28,8 +29,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. A node keeps one configuration for each pending membership change,
- * which is far fewer. In a large cluster, a message would outgrow a datagram before it reached this limit.
+ * Maximum number of configurations in a message. Real messages stay far below this limit, since a node keeps only one
+ * configuration for each pending membership change. In a large cluster, the size of a datagram is the tighter limit.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);

@@ -47,9 +47,9 @@ export type PlayMessage = {
   readonly deliverCommand: string;
   readonly dropCommand: string;
   readonly duplicateCommand: string;
-  /** Delivers all messages of this type to this receiver. If the message is held, delivers only this message. */
+  /** Delivers all messages of this type to this receiver. For a held message, it is the same as `deliverCommand`. */
   readonly deliverSameTypeCommand: string;
-  /** Drops all messages of this type to this receiver. */
+  /** Drops all messages of this type, whatever their receiver. For a held message, it is the same as `dropCommand`. */
   readonly dropSameTypeCommand: string;
 };
 
@@ -59,7 +59,7 @@ export type PlayedCommand = {
   readonly command: string;
   /** What the command did, for readers who do not know the language of scenarios. */
   readonly sentence: string;
-  /** The comment of the scenario before the command. It is empty during free play. */
+  /** The comment lines that precede this command in the scenario file. Empty during free play. */
   readonly comment: readonly string[];
   readonly explanation: readonly string[];
   /** The result of the command as a scenario file records it, without an explanation. */
@@ -71,7 +71,7 @@ export type PlayedCommand = {
 /** A value that a quorum has accepted, and the names of the nodes that know this. */
 type PlayChosenValue = { readonly proposal: string; readonly learnedBy: readonly string[] };
 
-/** Progress in a scenario. Null after the user has played a command of their own. */
+/** How far the user has played a scenario. Available only until the user plays a command that deviates from it. */
 export type ScenarioProgress = {
   /** Number of commands that were played. `commandCount` is the number of all commands. */
   readonly playedCount: number;
@@ -101,7 +101,10 @@ export type PlayState = {
    * explains the verdict in one sentence.
    */
   readonly verdict: {
-    /** 'withheld' is for a broken version of Paxos whose harm the student cannot see yet. */
+    /**
+     * The verdict on a broken version of Paxos is 'withheld' until two values are chosen or the scenario ends. Before
+     * that, the student cannot see any harm.
+     */
     readonly state: 'holds' | 'violated' | 'unknown' | 'withheld';
     readonly property: string;
     readonly text: string;

@@ -62,7 +62,7 @@ const clusterLayout = v.pipe(
     // The names of nodes. Absent in recordings whose nodes have no names.
     names: v.exactOptional(listOf(text)),
     quorum: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1))),
-    // The settings of a replicated log. Absent in recordings of single decrees.
+    // The settings of a replicated log. Absent in recordings of single-decree Paxos.
     log: v.exactOptional(logSettings),
     multicast: v.exactOptional(multicastSettings),
     guests: v.exactOptional(
@@ -76,7 +76,7 @@ const clusterLayout = v.pipe(
     ),
     course: v.exactOptional(v.object({ acceptorsMax: v.pipe(v.number(), v.integer(), v.minValue(1)) })),
   }),
-  // Ids are plain numbers until the whole preset has been checked.
+  // The cast is needed because the ids are still plain numbers here, not the branded type `NodeId`.
   v.check((value) => hasVoters(value as unknown as ClusterLayout), 'a cluster without acceptors'),
 );
 

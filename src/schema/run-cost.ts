@@ -1,6 +1,6 @@
 /**
- * The cost of a run of hosted programs. The cost is in a note at the end of the recording, and in the reports of
- * `host`.
+ * The cost of a run of hosted programs, in messages and latency. These figures appear in a note at the end of the
+ * recording, and in the reports of the `host` command.
  */
 import * as v from 'valibot';
 

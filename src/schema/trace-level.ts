@@ -34,9 +34,9 @@ export type ReducedReport = Report<
 
 export type TraceReducer = {
   report(report: Report<NodeObservation>, atMs: number): void;
-  /** Reports delayed events, and counts that are due. Call it regularly, even if nothing happens. */
+  /** Reports the buffered events and the counts, if they are due. Call it regularly, even if nothing happens. */
   tick(atMs: number): void;
-  /** Reports everything that was delayed. */
+  /** Reports all buffered events and counts at once, even if they are not due. */
   flush(): void;
 };
 
@@ -146,8 +146,8 @@ function createActivityCounter(self: NodeId) {
 }
 
 /**
- * Limit for the pending operations of a client. No client of a replicated log has more pending operations. Above this
- * limit, the oldest start times are dropped.
+ * Maximum number of pending operations whose start times we keep for one client. Beyond this limit, the oldest start
+ * times are dropped. A client of a replicated log never exceeds the limit.
  */
 const pendingOperationsMax = 32_768;
 

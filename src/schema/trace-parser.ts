@@ -118,7 +118,7 @@ const input = v.variant('type', [
     seated: v.boolean(),
     session: uint32,
     recovered: v.pipe(v.array(diskRecord), v.maxLength(10_000_000)),
-    // The disk of the node. Like the next field, absent for nodes that decide single decrees.
+    // The id of the node's disk. `disk` and `byHand` are both absent in single-decree Paxos.
     disk: v.exactOptional(hex64),
     byHand: v.exactOptional(v.literal(true)),
   }),
@@ -293,7 +293,7 @@ export const traceRecordSchema = v.variant('kind', [
   v.object({ kind: v.literal('end'), ...supervisorHeaderFields, reason: text }),
 ]);
 
-/** The fast check. The check is created for the first record, since most commands read no records. */
+/** The fast check (quick-check.ts). It is compiled on first use, since most paxos-tui commands read no records. */
 let traceRecordValidator: FastValidator | null = null;
 
 /** Returns the record, or a sentence about the mistake in it: the place, the expected value and the actual value. */

@@ -1,7 +1,7 @@
 /**
- * Parses the config.txt of a message log. The file has a line `host port` for each replica. A line may also contain the
- * id of the replica. Without ids in the file, the replicas are numbered from 0. There are 2f+1 lines, so that f
- * replicas may fail.
+ * Parses the config.txt of the "message log", a replicated chat service written in Python. The file has a line
+ * `host port` for each replica. A line may also contain the id of the replica. Without ids in the file, the replicas
+ * are numbered from 0. The file needs 2f+1 lines to tolerate f failed replicas.
  */
 
 import { formatQuantity } from '../../views/words.js';
@@ -95,7 +95,7 @@ function replicaLineMistake(
     return `give an id on every line or on none; line ${first.lineNumber} has ${first.id ?? 'none'}`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
-    // The advice is given only for the first line with another host.
+    // If several lines name a remote host, only the first of them is reported.
     return before.every(isLocalReplica) ? `${remoteHostAdvice}, found "${host}"` : null;
   }
   if (host === '0.0.0.0') return 'expected the address by which other hosts reach this replica, found 0.0.0.0';
@@ -112,7 +112,7 @@ function replicaLineMistake(
   return namesake === undefined ? null : `id ${id} is already taken by line ${namesake.lineNumber}`;
 }
 
-/** Checks the lines together. Returns the first mistake, or null. */
+/** Checks the number of lines, and that the replica ids are in range. Returns the first mistake, or null. */
 function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mistake | null {
   const reason = replicaCountMistake(lines.length, f);
   if (reason !== null) return { lineNumber: lines.at(-1)?.lineNumber ?? null, reason };

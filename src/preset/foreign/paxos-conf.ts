@@ -42,8 +42,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first word of each line. `Clients` or `client` is accepted for `clients`, but only if no line begins with the
-   * exact spelling. The same holds for the other roles.
+   * The first word of each line. We use this set to prefer the exact spelling of a role. For example, `Clients` or
+   * `client` counts as `clients` only if no line begins with `clients`.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();

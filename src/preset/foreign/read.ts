@@ -51,7 +51,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
 const localHostsOnlyMessage = 'expected localhost or 127.0.0.1, since all processes run on this machine';
 
 /**
- * Converts config.txt to a preset of the message log: replicas of the chat app, and one client that waits for the user.
+ * Converts config.txt to a preset with replicas of the chat app, and one client that waits for the user's input.
  * `wishedF` is the number of failures that the user wants to tolerate, or null.
  */
 export function readConfigFile(text: string, file: string, wishedF: number | null): UncheckedPresetResult {
@@ -71,8 +71,8 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
 }
 
 /**
- * Converts paxos.conf. The file does not contain the number of processes. So the preset has as many processes and
- * values as the scripts of the course.
+ * Converts paxos.conf to a preset. The file does not say how many processes to start or how many values to submit. So
+ * we use the same numbers as the scripts of the university course that defines this file format.
  */
 export function readPaxosConfFile(text: string, file: string): UncheckedPresetResult {
   const read = readPaxosConf(text);

@@ -250,7 +250,7 @@ function numberRange(from: number, to: number, step: number): readonly string[] 
   return Array.from({ length }, (_, index) => String(from + Math.sign(to - from) * index * Math.max(1, step)));
 }
 
-/** Returns the output of `seq`. The output of all other commands is unknown. */
+/** Evaluates a `seq` command: `seq 0 2` gives "0 1 2". Returns `unknownValueMarker` for any other command. */
 function seqOutputOf(text: string, variables: Variables): string {
   const [command, ...others] = parseCommands(text) ?? [];
   const [name, ...words] = command?.words.map((word) => expandWord(word, variables)) ?? [];
