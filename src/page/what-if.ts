@@ -51,8 +51,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The recording may have one record more than the simulation: the record of the end of the run. A change after
-      // this record is moved to the last simulated event.
+      // A recording may close with an `end` record, which the simulation does not produce. If the user makes a change
+      // after that record, the change is made after the last simulated event instead.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },

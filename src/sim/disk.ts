@@ -97,6 +97,9 @@ export function hexId(seed: number, node: number, count: number): string {
 
 const hexBytes: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
-/** Looks up each byte in a table. `toString(16)` takes ten times as long, and each world has a disk for each node. */
+/**
+ * Formats a 32-bit number as 8 hexadecimal digits. It uses a lookup table, since `toString(16)` takes ten times as
+ * long. Speed matters: every simulated world needs a disk id for each node.
+ */
 const hexWord = (word: number): string =>
   `${hexBytes[word >>> 24]}${hexBytes[(word >>> 16) & 255]}${hexBytes[(word >>> 8) & 255]}${hexBytes[word & 255]}`;

@@ -167,7 +167,10 @@ export function partitionTemporarily(faultContext: FaultContext, groups: FaultSe
   });
 }
 
-/** Puts each node on one of two sides. Learners and clients reach both sides. */
+/**
+ * Splits the nodes in `seats` at random into two sides. A node that is not in `seats`, such as a learner or a client,
+ * reaches both sides.
+ */
 export function drawPartition(random: Random, seats: readonly NodeId[]): FaultSettings['groups'] {
   const left = seats.filter(() => random.between(0, 1) === 0);
   return [left, seats.filter((node) => !left.includes(node))];

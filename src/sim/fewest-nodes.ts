@@ -1,7 +1,9 @@
 /**
- * The final phase of a schedule: no new faults, but some nodes stop for good. The other nodes continue over perfect
- * links, some of them after a restart. They must still answer every client. Each node stops at a random moment or right
- * after an event such as an election, because the survivors may depend on the node's last action.
+ * The final phase of a schedule: no new faults happen, but some nodes stop for good. The survivors continue over
+ * perfect links, some of them after a restart. They must still answer every client.
+ *
+ * A node is stopped at a random moment, or right after an event such as an election. The second case tests whether the
+ * survivors depend on what the stopped node did last.
  */
 import { isolationRules } from '../faults/rules.js';
 import type { NodeId } from '../paxos/ballot.js';
@@ -19,8 +21,8 @@ const stopDelayMaxMs = 2500;
 type StopOptions = {
   readonly survivors: ReadonlySet<NodeId>;
   /**
-   * Whether a node that is already down stays down when it must stop for good. Otherwise the node is started once more
-   * and then stopped.
+   * Applies to nodes that must stop for good and are already down. If true, they simply stay down. If false, they are
+   * started once more and then stopped.
    */
   readonly leavesNodesDown?: boolean;
   /** Whether this node, which is up, may be restarted. */

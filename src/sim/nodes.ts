@@ -58,8 +58,9 @@ export type WorldOptions = {
   /** Whether a message of a node to itself is sent over the network like all others. `SharedSettings` explains this. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that are started by hand, without a supervisor. No node then knows another node's
-   * original disk. So a node may vote with any disk, and datagrams do not name the receiver's disk.
+   * Whether to simulate nodes that users start by hand, without a supervisor. Without a supervisor, nobody tells a node
+   * which disks the other nodes started with. So a node may vote even with a new disk, and datagrams do not name the
+   * receiver's disk.
    */
   readonly isStandalone?: boolean;
   /**

@@ -147,8 +147,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // A crash during a write would leave a torn batch on the disk. Recovery cuts off such a batch, so the simulation
-      // does not write it.
+      // The runner's second argument, the torn batch of a crash during a write, is ignored. Real recovery would discard
+      // that batch anyway, so the simulation never writes it.
       crash: (crash) => options.crash(crash),
     },
   });

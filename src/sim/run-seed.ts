@@ -43,7 +43,10 @@ export type SeedResult = {
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
-  /** Results of the course's checks, if an atomic broadcast ran as written. */
+  /**
+   * Results of the checks on the learners' output (see course-checks.ts). Present only for an atomic broadcast whose
+   * preset ran as written.
+   */
   readonly checks?: readonly LearnerOutputCheck[];
   /** Hash of the trace; null if `isHashed` is false. */
   readonly hash: string | null;
@@ -213,8 +216,8 @@ export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions)
 };
 
 /**
- * Hashes the trace of a second run, which has no checker and encodes its messages. The hash must equal that of the
- * first run.
+ * Runs the seed a second time, and returns the hash of the trace. The hash must equal that of the first run. Unlike the
+ * first run, this one has no checker, and encodes its messages as bytes.
  */
 export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string {
   const hash = createTraceHash();

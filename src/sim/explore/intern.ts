@@ -109,8 +109,8 @@ export type PairMap = {
 const pairEntryLength = 3;
 
 /**
- * Creates a hash table with open addressing and linear probing, which grows when two thirds are full. A slot holds the
- * pair and its number plus one. 0 marks an empty slot.
+ * Creates a hash table with open addressing and linear probing. The table grows when it is two thirds full. Each entry
+ * is `a`, `b` and `number + 1`. Adding 1 leaves 0 free to mark an empty entry.
  */
 export function createPairMap(): PairMap {
   let table: Int32Array = new Int32Array(pairEntryLength << 10);

@@ -77,8 +77,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Returns a hash of the sets in this state that contain the acceptor. Symmetry reduction sorts the acceptors by this
-   * hash.
+   * Returns a hash of where the acceptor appears in this node's state, for example in the set of acceptors that have
+   * promised. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */

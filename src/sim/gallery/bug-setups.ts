@@ -12,7 +12,10 @@ export type SingleDecreeBugSetup = {
   readonly proposers: number;
   readonly acceptors: number;
   readonly learners: number;
-  /** Number of clients. Each has its own value in every decree, and uses one of the last proposers. */
+  /**
+   * Number of clients. Each client submits its own value in every decree. If there are fewer clients than proposers,
+   * the clients use the proposers with the highest ids.
+   */
   readonly clients: number;
   /** Whether the first acceptor is also a proposer, a learner and a client. */
   readonly hasMultiRoleNode?: true;
@@ -132,7 +135,7 @@ const defaultSetup: SingleDecreeBugSetup = {
 };
 const manyProposers = { proposers: 4, clients: 4 };
 
-/** Like `lossyPhases`, but with crashes. Votes arrive, so some ballots succeed. */
+/** Like `lossyPhases`, but nodes also crash. No `accepted` message is lost to a fixed rule, so some ballots succeed. */
 const lossyAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
   faultsMax: 8,

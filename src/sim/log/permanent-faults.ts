@@ -1,7 +1,9 @@
 /**
- * Permanent faults of a log, which begin after all random faults have ended. Some links stay cut in one direction, or
- * only as many members as a quorum needs remain, or all links are slow. Such faults reveal a protocol that makes
- * progress only after all faults have ended.
+ * Permanent faults of a replicated log. Paxos must make progress despite these faults, so they expose a protocol that
+ * makes progress only in a fault-free cluster. They begin after all random faults have ended. Examples:
+ * - Some links stay cut in one direction.
+ * - Only as many members remain as a quorum needs.
+ * - All links are slow.
  */
 import { isolationRules } from '../../faults/rules.js';
 import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
@@ -243,8 +245,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
 // new requests, including the request to remove the stopped members.
 
 /**
- * Chooses at random the nodes that remain. Returns null if no node can be spared, or if a membership change may wait
- * for a joining node that is gone.
+ * Chooses at random the nodes that survive the final phase. Returns null if no node can be spared. Also returns null if
+ * a client's workload contains a membership change, since that change might wait forever for a stopped node to join.
  */
 export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {
   const { world, progress, nodes, logSettings, operations } = logFaultContext;

@@ -1,7 +1,7 @@
 /**
- * Small copies of log presets: the same kind of cluster, but so small that thousands of them run in the time of one
- * original. Rare cases happen often: the window has a few slots, snapshots are frequent, and promises need several
- * messages.
+ * Scales down the preset of a replicated log. The small copy is the same kind of cluster, but thousands of its runs
+ * take as long as one run of the original. It also makes rare cases common: the window has only a few slots, snapshots
+ * are frequent, and promises need several messages.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { logSettingsOf } from '../../paxos/configuration.js';

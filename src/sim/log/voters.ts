@@ -14,8 +14,8 @@ export const membersWithOriginalDisk = ({ nodes }: World, { members }: MemberCon
   members.filter(({ node, disk }) => hasDisk(nodes, node, disk)).map(({ node }) => node);
 
 /**
- * Returns a remaining voter that does not follow the latest leader; undefined if there is none. Such a voter cannot
- * take part yet.
+ * Returns a voter that does not follow the latest leader yet, and so cannot take part. Returns undefined if there is
+ * none. Only voters for which `remain` returns true are considered.
  */
 export function findVoterWithoutLeader(
   world: World,
@@ -60,8 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // The remaining quorums must consist of replicas that know the members. Otherwise the log would stall, since the
-  // first replica cannot bootstrap the log a second time.
+  // Only replicas that already know the members count towards the quorums. If too few of them were left, the log would
+  // stall, since the first replica cannot bootstrap the log a second time.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
@@ -82,8 +82,8 @@ export function canChangeMembers(
   if (newest === undefined) return false;
   const size = newest.members.length - remove.length + add.length;
   if (size === 0) return false;
-  // Unless the request gives quorum sizes, they stay the same if the number of members does, and become majorities
-  // otherwise.
+  // The request may give the quorum sizes. If it does not, a change that keeps the number of members also keeps the old
+  // sizes, and any other change uses majorities.
   const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
   const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
   return stand >= Math.max(phase1, phase2);

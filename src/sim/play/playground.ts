@@ -47,9 +47,9 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker, which can continue after a forged message. `judge` cannot: it waits forever for the step that
-   * sent the message. This checker gets the same records, except that a step that receives a forged message has no
-   * `cause`.
+   * A second checker, for runs with forged messages. `judge` gets stuck at a forged message: it waits for the step that
+   * sent the message, and no such step exists. This checker gets the same records, but without the link (`cause`) from
+   * the receiving step to the sending step.
    */
   lenientJudge: Judge;
   /** Explanations of the current command. They also name the faults that have affected its messages. */
@@ -306,10 +306,11 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict of the playground. Normally this is the verdict of `judge`. But after a forged message, `judge`
- * is stuck waiting for the step that sent the message, so `lenient` is asked as well. A violation from `lenient` counts
- * only if an acceptor broke its own rules. Any other violation could be due to the forged message, and gives the
- * verdict 'unknown'.
+ * Returns the verdict of the playground, which is normally the verdict of `judge`. After a forged message, `judge` is
+ * stuck, and the checker `lenient` is used instead (see `lenientJudge`).
+ *
+ * The verdict is then 'violated' only if an acceptor broke its own rules. Any other violation gives 'unknown', since
+ * the forged message may have caused it.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());

@@ -75,8 +75,8 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
 }
 
 /**
- * Plans the start of a node that is down at first. The time has no effect, since a scenario starts the node by a
- * command.
+ * Creates the preset event that marks a node as starting late. `atMs` has no effect: in a scenario, the node stays down
+ * until a command starts it.
  */
 const lateStartEventOf = (node: NodeId): Preset['events'][number] => ({ atMs: 0, action: { type: 'start', node } });
 
@@ -208,8 +208,8 @@ export function clusterPreset(
 }
 
 /**
- * Parses "a2:before-send:promise:1". If node labels end with the node's id, only the id matters: "x2" is the same node
- * as "a2".
+ * Parses a planned crash, such as "a2:before-send:promise:1". In clusters whose labels are a letter and the node id,
+ * the letter is ignored: "x2" means the same node as "a2".
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');
@@ -250,8 +250,9 @@ const defaultLogOptions: LogClusterOptions = {
 };
 
 /**
- * Parses the cluster of a log. Ids ascend: members, joining nodes, clients, such as r0 r1 r2 r3 c4. By default the
- * window is 4, a slot has one command, and snapshots are rare. Returns null for an unknown word.
+ * Parses the cluster of a replicated log. Members get the lowest ids, then joining nodes, then clients, as in
+ * "r0 r1 r2 r3 c4". By default the window is 4, each slot holds one client command, and snapshots are rare. Returns
+ * null for an unknown word.
  */
 function parseLogLayout(words: readonly string[]): ClusterLayout | null {
   const draft = { ...defaultLogOptions };

@@ -66,8 +66,8 @@ type CommandRefusals = { readonly [command in 'election' | 'propose' | 'submit' 
 const submitRefusal = '"submit" exists only in a broadcast; use "propose CLIENT value=VALUE"';
 
 /**
- * For each protocol, the commands that it does not have, with the reason for the rejection. Null means that the
- * protocol has the command.
+ * Some scenario commands exist only in some protocols. For each protocol and command, this table holds the error text,
+ * or null if the protocol has the command.
  */
 const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } = {
   decrees: {

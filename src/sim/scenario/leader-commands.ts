@@ -20,14 +20,14 @@ import type { Timer } from '../../paxos/effect.js';
 
 /**
  * Commands that run an election, completely or up to a certain point.
- * - `found p1 with a1,a2` creates the configuration of a broadcast, and nothing else.
- * - `campaign r2 with r1` makes r1 lose its leader, and lets r2 win a pre-vote and send its prepares, which stay in
- *   flight.
- * - `lead r2 with r1` lets r2 also receive the promises, become leader and send its first heartbeat, which r1
- *   receives. Its proposals stay in flight.
+ * - `found p1 with a1,a2` only creates the configuration of a broadcast.
+ * - `campaign r2 with r1`: r1 times out on its leader. Then r2 wins a pre-vote and sends its prepares. The prepares
+ *   stay in flight.
+ * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
+ *   The proposals of r2 stay in flight.
  *
- * The nodes after "with" vote, or all running nodes if "with" is absent. All other messages of the election are lost.
- * In a broadcast, the proposer campaigns as soon as an active configuration contains it.
+ * The voters are the nodes after "with". Without "with", all running nodes vote. All other messages of the election are
+ * lost. In a broadcast, the proposer campaigns as soon as an active configuration contains it.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   found: (scenario, cluster, words) =>

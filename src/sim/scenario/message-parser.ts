@@ -15,7 +15,7 @@ import { majorityQuorums } from '../../paxos/quorum.js';
 import { nthDiskId } from './broadcast-words.js';
 import { withNodeNumbers } from './selection.js';
 
-/** The accepted forms of a message, which the error message lists. */
+/** The valid ways to write a single-decree message. The error text for an invalid message lists them. */
 export const messageSyntaxes = [
   'request VALUE',
   'prepare BALLOT',
@@ -40,8 +40,8 @@ const messagePatterns = {
 } as const;
 
 /**
- * Parses a message. "in decree N" at the end names the decree, if it is not the first one. A ballot may name its node,
- * as in 1.Amy. Returns null if the text has no accepted form.
+ * Parses a single-decree message. It belongs to the first decree, unless the text ends with "in decree N". A ballot may
+ * name its node, as in 1.Amy. Returns null if the text matches none of `messageSyntaxes`.
  */
 export function parseMessage(words: string, nodes: ReadonlyMap<string, NodeId>): Message | null {
   const [, before, number] = decreeSuffix.exec(words) ?? [];
@@ -103,7 +103,7 @@ export const logMessageSyntaxes = [
 /** A nonce that no leader uses. So no leader counts the replies to a forged heartbeat. */
 const unusedNonce = 0;
 
-/** Parses a message of a replicated log. Returns null if the text has no accepted form. */
+/** Parses a message of a replicated log. Returns null if the text matches none of `logMessageSyntaxes`. */
 export function parseLogMessage(words: string): Message | null {
   if (words === 'join') return { type: 'join' };
   const [, asked] = /^catch-up from slot (\d+)$/.exec(words) ?? [];
@@ -150,8 +150,8 @@ export const broadcastMessageSyntaxes: readonly string[] = [
 type NodesByName = ReadonlyMap<string, NodeId>;
 
 /**
- * Parses a message of a broadcast. A ballot names a proposer, as in 1.p2. Returns null if the text has no accepted
- * form.
+ * Parses a message of a broadcast. Ballots are written with the proposer's label, as in 1.p2. Returns null if the text
+ * matches none of `broadcastMessageSyntaxes`.
  */
 export function parseBroadcastMessage(words: string, nodes: NodesByName): Message | null {
   const [, told] = /^status configuration (.+) in force$/.exec(words) ?? [];

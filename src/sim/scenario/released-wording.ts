@@ -1,6 +1,7 @@
 /**
- * Compares the answers in a scenario with the current answers. Earlier versions may have used other words. So verdicts,
- * obstacles and refusals are equal if they name the same property, nodes, ballots and numbers.
+ * Compares the answers in a scenario file with the current answers. The file may come from an earlier version, which
+ * used other words. So some sentences count as equal if they name the same property, nodes, ballots and numbers. This
+ * applies to verdicts, to answers of the `obstacle` command, and to a node's reasons for refusing a message.
  */
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -23,9 +23,11 @@ type SelectionContext = {
 };
 
 /**
- * Finds the first match of "p0->a2 prepare 1.0", or the n-th match with "[n]" at the end. Lines of an answer can be
- * copied: "p0 -> a2, a3 prepare 1.p0" selects one message to each receiver. In a broadcast, "p1->acceptors roll"
- * selects all copies of one datagram that are still in flight.
+ * Finds the messages in flight that `words` name. Examples:
+ * - "p0->a2 prepare 1.0" selects the first match. With "[n]" at the end, it selects the n-th match.
+ * - "p0 -> a2, a3 prepare 1.p0" selects one message to each receiver. Answers print messages in this form, so users can
+ *   copy their lines.
+ * - "p1->acceptors acceptor-probe", in a broadcast, selects all copies of one multicast that are still in flight.
  */
 export function selectDatagram(
   inFlight: readonly Datagram[],
@@ -116,8 +118,9 @@ export const matchesSelection = (words: string, text: string, nodes: ReadonlyMap
   isWordPrefix(words, text) || isWordPrefix(withNodeNumbers(words, nodes), withNodeNumbers(text, nodes));
 
 /**
- * Whether the text begins with these whole words: "accept" does not match "accepted 1.p0", but "slot 0" matches
- * "slot 0: put a 1". Repeated spaces in the text count as one, since scenario commands have only single spaces.
+ * Whether `text` begins with `words`, followed by a word boundary. For example, "accept" does not match
+ * "accepted 1.p0", but "slot 0" matches "slot 0: put a 1". Repeated spaces in `text` count as one, since scenario
+ * commands have only single spaces.
  */
 export const isWordPrefix = (words: string, text: string): boolean =>
   words === '' || /^(?:$|[\s:,])/.test(textAfterPrefix(words, text.trim().replace(/\s+/g, ' ')));

@@ -52,8 +52,8 @@ type ProtocolFormatter = {
 };
 
 /**
- * Describes a record in lines. The list is empty if scenarios do not show the record. In a log or a broadcast, the
- * decrees of the trace are slots.
+ * Returns the lines that describe a trace record, or no lines if scenarios do not show the record. In a replicated log
+ * or a broadcast, the `decree` fields of the trace hold slot numbers.
  */
 export function describeRecord(
   record: TraceRecord,

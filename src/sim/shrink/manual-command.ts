@@ -131,8 +131,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Renames the decree, ballots and values in a message. In a log message only the ballot is renamed, and in an election
- * message nothing, since `matchingDatagram` does not compare the other fields.
+ * Renames the decree, ballots and values in a message. In a message of a replicated log, only the ballot is renamed. An
+ * election message stays unchanged. That is enough for `matchingDatagram`, which does not compare the other fields.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

@@ -186,7 +186,8 @@ class ScriptSearch {
 }
 
 /**
- * Returns the replicas that received operations of this client. The last one comes first, since it probably answered.
+ * Returns the replicas that received requests from this client. The replica that was asked last comes first, since it
+ * is probably the one that answered.
  */
 function replicasAskedBy(commands: readonly ManualCommand[], client: NodeId): ReadonlySet<NodeId> {
   const heard = commands.flatMap(({ action }) =>

@@ -110,7 +110,8 @@ class TraceReader {
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
     for (const effect of effects) {
       if (effect.type === 'invoke') {
-        // The proposer that the user chose for the request. For a workload, the client chooses by itself.
+        // If a user made the request, it goes to the proposer that the user chose. If it came from the client's
+        // workload, `proposer` is null, and the client chooses.
         const proposer = input.type === 'propose' ? input.proposer : null;
         this.#addCommand({ type: 'propose', client: node, value: effect.operation, proposer }, null);
       }
@@ -140,7 +141,7 @@ class TraceReader {
     return this.#isSelected('decree' in timer ? timer.decree : null);
   }
 
-  /** Adds a request for each value, since clients of a script have no workload. */
+  /** Adds a `propose` command for a submitted value. In a script, clients never submit values by themselves. */
   #propose(client: NodeId, { decree, value, proposer }: Extract<Effect, { type: 'submit' }>): void {
     const message = { type: 'request', decree, session: 0, sequence: 0, value } as const;
     this.#requests.push({ from: client, to: proposer, message });
@@ -172,9 +173,9 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // Some records may have reached the disk although the node crashed before it reported them. To reproduce these
-    // writes, the script gets extra commands just before the crash. Any message that the extra commands deliver or
-    // cause stays in flight.
+    // The node may have crashed after a write reached the disk, but before the trace recorded that step. To reproduce
+    // the write, the script gets extra commands just before the crash. These commands deliver only copies, so the
+    // original messages stay in flight. So do any messages that the commands cause.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The node reported some records as written, but the crash lost them. To reproduce the loss, the script holds back

@@ -172,9 +172,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // The scenario syntax cannot express every value. In a broadcast, short names replace such values, since their
-    // content does not matter. In a log, the values are operations and must stay as they are, so the script is not
-    // played.
+    // Some values cannot be written in the scenario syntax. A broadcast ignores the content of its values, so they can
+    // be replaced by short names. In a replicated log, values are operations and must not change. So a log's script
+    // that contains such a value is not played.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

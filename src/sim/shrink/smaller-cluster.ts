@@ -101,8 +101,8 @@ function withFewerAcceptors(script: ShrinkScript, acceptors: readonly NodeId[]):
 }
 
 /**
- * Replaces several nodes of a role by one that receives all of their commands: a client with two requests, or a learner
- * that receives all votes.
+ * Yields scripts in which several nodes of one role are merged into one node. For example, two clients become one
+ * client that makes both requests, or all learners become one learner that receives all votes.
  */
 function* withMergedNodes(script: ShrinkScript, ids: readonly NodeId[]): Iterable<ShrinkScript> {
   const [first] = ids;

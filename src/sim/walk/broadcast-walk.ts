@@ -146,7 +146,7 @@ const lostTypesWhileLeading: readonly (readonly MessageType[])[] = [
   ] as const),
 ];
 
-/** Crashes the leader during its work and lets another proposer follow. Acceptors may crash, too. */
+/** Crashes the leader during its work, and lets another proposer campaign. Sometimes all acceptors restart, too. */
 const replaceLeader: BroadcastWalkStep = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
   const leader = pickLeader(broadcastWalk);
@@ -464,8 +464,8 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const hearPast = (types: readonly MessageType[]): void => {
     for (const inFlight of past) if (types.includes(inFlight.message.type)) walk.deliverMessage(inFlight);
   };
-  // Status messages tell the learner to which run a vote belongs. If they do not arrive, the learner could count votes
-  // of the new run for a value of the old run.
+  // A learner finds out from status messages which run a vote belongs to. Half of the time, the old run's status
+  // messages are withheld. That tests whether the learner then counts votes of the new run for a value of the old run.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
@@ -515,8 +515,8 @@ const rareSituations: readonly RareSituation[] = [
 ];
 
 /**
- * Puts half of the walks into a random rare situation. Returns false for all other walks. `isFirstRun` excludes the
- * situations that begin another run.
+ * Puts half of the walks into a random rare situation. Returns false for all other walks. If `isFirstRun` is true, only
+ * situations in which the cluster does not bootstrap again are chosen.
  */
 export function startBroadcastInRareSituation(broadcastWalk: BroadcastWalk, isFirstRun = false): boolean {
   const { walk } = broadcastWalk;

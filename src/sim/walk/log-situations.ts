@@ -18,8 +18,8 @@ import { processNamesOf } from './random-walk.js';
 import { update } from '../../paxos/update.js';
 
 /**
- * Puts some walks into a random rare situation. Returns whether this was done. `losesSome` says that some replicas will
- * stop for good at the end.
+ * Puts some walks into a random rare situation, and returns true if it did so for this walk. Pass true for `losesSome`
+ * if some replicas will stop for good at the end of the walk.
  */
 export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): boolean {
   const { walk, logSettings, isStandalone } = logWalk;

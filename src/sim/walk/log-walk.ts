@@ -1,7 +1,9 @@
 /**
  * Random walk over the replicas of a log. Its steps are, for example, an election with certain voters, a proposal, a
  * request for decisions, or a restart. A leader that is cut off does not notice that it was replaced, so several
- * ballots are active at once. The walk may wipe a disk as soon as no answer to a client depends on this disk.
+ * ballots are active at once.
+ *
+ * The walk also wipes disks, but never a disk on which an answer to a client still depends (see `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -172,8 +174,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
  * request adds, removes or replaces a member.
  *
- * The walk may request a change while another change is still pending, but only if all members have their disks. The
- * reason is that a pending change might be decided much later, and must leave a quorum even then.
+ * Sometimes the walk requests a change while another is still pending. Either change might then be decided much later,
+ * and must still leave a quorum. So the walk does this only if all members have their disks.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -232,9 +234,9 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Sets up a difficult moment for the replicas in `gone` to stop for good. First, some replicas may restart. Then a
- * replica that will survive becomes leader with the votes of the replicas in `gone`. The other survivors are usually
- * cut off during this election.
+ * Makes the survivors depend on the replicas in `gone`, which are about to stop for good. First, some replicas may
+ * restart. Then a survivor becomes leader with the votes of the replicas in `gone`. The other survivors are usually cut
+ * off during this election.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -245,7 +247,7 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
   for (let turn = walk.random.between(knowsAlone ? 0 : 1, 2); turn > 0; turn--) {
     const leader = walk.pick(staying);
     const side = [leader, ...gone, ...staying.filter((node) => node !== leader && walk.chanceOneIn(4))];
-    // In two of three walks, the other replicas cannot ask for these decisions.
+    // Two times out of three, catch-up messages are lost as well, so no replica can fetch decisions that it missed.
     walk.setConnectivity(
       (from, to) => side.includes(from) !== side.includes(to),
       walk.chanceOneIn(3) ? [] : catchUpTypes,
@@ -267,8 +269,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
 }
 
 /**
- * Ends the session of a client. If the session of this client has already ended, restarts the client, since it can do
- * nothing else. The answer to the end of a session may be lost.
+ * Ends the session of a random client. The reply to this request may be lost. A client without a session can send
+ * nothing more, so it is restarted the next time that this step picks it.
  */
 const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node) => {
   const [, ...others] = clients;
@@ -355,9 +357,9 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log during a random walk, from the clients' point of view. Once a client has the answer to a
-// membership change, it relies on the new members. So the walk wipes only as many of these members at once as their
-// quorums can spare. It may wipe any other node.
+// Tracks the voters of a log, so that a random walk knows which disks it may wipe. A membership change counts as
+// complete once its client has the answer, since the client then relies on the new members. From then on, the walk
+// wipes only as many of these members at once as their quorums can spare. It may wipe any node that is not a member.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

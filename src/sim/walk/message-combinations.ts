@@ -138,8 +138,8 @@ function newestBallotOf(message: Message): Ballot | null {
 const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
   before === null || compareBallots(ballot, before) > 0 ? ballot : before;
 
-// The combinations that the walks are expected to reach. Each occurs with at least one seed in fifty. If a combination
-// is still missing after many seeds, either the protocol has changed or the walks have lost coverage.
+// The combinations that the walks are expected to reach. At least one seed in fifty reaches each of them. If a
+// combination is still missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
 /** For each message type, the roles of its receivers, grouped by the age of the message's ballot. */
 type ExpectedCombinations = {

@@ -284,8 +284,8 @@ export class QuickChecker {
   #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): FindingInStep | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
-      // Only results of commands are compared. The result of a read depends on the slots that the replica has applied
-      // at that time.
+      // A repeated request must get the same result, but only if it was decided in a slot. Reads are not compared:
+      // their result depends on how many slots the replica has applied when it answers.
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return { text: `command ${sequence} has two results, "${before}" and "${result}"`, slot: null };

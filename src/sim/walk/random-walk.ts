@@ -111,8 +111,8 @@ export class RandomWalk {
   }
 
   /**
-   * Forgets all earlier decisions, since the nodes that knew them have lost their disks. Only the processes `strangers`
-   * remain from the earlier run.
+   * Starts a new checker, because the nodes have lost their disks and bootstrap again. Earlier decisions no longer
+   * count. `strangers` are the processes that are left over from the old cluster. Their steps are not checked.
    */
   restartChecker(strangers: readonly ManualProcess[]): void {
     const disks = new Set(strangers.map(({ disk }) => disk.id));

@@ -50,7 +50,10 @@ export type WalkOutcome = {
   readonly pendingWork: string | null;
   /** Number of times that each combination of message and receiver was seen. */
   readonly combinations: { readonly [name: string]: number };
-  /** Whether the full checker can judge the trace: it expects a single run, and one process for each node. */
+  /**
+   * Whether the full checker can judge the trace. It cannot if the cluster was bootstrapped a second time, or if a node
+   * ran as two processes.
+   */
   readonly canRunFullChecker: boolean;
 };
 
@@ -200,8 +203,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A walk may run two processes of the same node, or stop nodes for good, but never both. Otherwise it could not tell
-  // how many nodes must remain.
+  // A walk either runs two processes of one node or stops nodes for good, but never does both. With a node that runs
+  // twice, the walk could not tell how many nodes must keep running.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);
@@ -317,11 +320,11 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Runs until all nodes are quiescent, and then returns null. If time runs out first, returns what is unfinished: either
- * a busy node and its pending work, or the text from `lacks`.
- *
- * At the start, `ask` sends one more client request. The nodes in `gone` stay down, and some other nodes restart from
- * their disks.
+ * Runs until all nodes are quiescent, and then returns null. If time runs out first, returns a text that says what is
+ * unfinished, such as a busy node and its pending work.
+ * - `ask` is called at the start, and sends one more client request.
+ * - The nodes in `gone` stay down. Some other nodes restart from their disks.
+ * - `lacks` is an extra check. It describes what is still missing, or returns null if nothing is.
  */
 function runUntilQuiescent(
   walk: RandomWalk,

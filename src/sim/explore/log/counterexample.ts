@@ -121,8 +121,8 @@ function deliveryTextsOf(move: LogMove): readonly string[] {
 }
 
 /**
- * Writes a catch-up as commands. A replica without a leader asks a different replica at each timeout. So the commands
- * repeat the timeout until the replica asks the right replica.
+ * Returns the scenario commands that make replica `who` catch up from replica `whom`. A replica without a leader asks a
+ * different peer at each timeout. So the commands fire timeouts until `who` asks `whom`.
  */
 function catchUpCommands(
   { who, whom }: { who: NodeId; whom: NodeId },

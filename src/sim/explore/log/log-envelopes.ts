@@ -20,7 +20,9 @@ import { canonicalKeyOf } from '../plain-data.js';
 export type RequestMessage = LogMessage & { readonly type: 'slot-prepare' | 'slot-accept' | 'heartbeat' };
 export type ReplyMessage = LogMessage & { readonly type: 'slot-promise' | 'slot-accepted' };
 
-/** A message between two replicas. `ballot.node` is the node that sent the request. */
+/**
+ * A request or a reply between two replicas. In both cases, `ballot.node` identifies the replica that sent the request.
+ */
 export type LogEnvelope = RequestMessage | ReplyMessage;
 
 export type LogEnvelopes = InternTable<LogEnvelope>;

@@ -231,9 +231,9 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the id under which the states of replica `place` are stored. With symmetry reduction, the replicas that are
- * not allowed to lead are interchangeable. They all use the lowest id among them, so that equal states get the same
- * state number.
+ * Returns the id under which the states of replica `place` are stored. With symmetry reduction, all replicas that may
+ * not lead share one id, so that their equal states get the same state number. For example, if only replicas 0 and 1
+ * may lead, replicas 2, 3 and 4 all use id 2.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;

@@ -40,7 +40,7 @@ export function valueOfProposer(proposer: number): string {
   return value;
 }
 
-/** Returns the cluster of a scenario with the same node ids, and with a client for each proposer. */
+/** Returns the cluster for these bounds, with one client for each proposer. Nodes get the same ids as in a scenario. */
 export function clusterLayoutFor({ proposers, acceptors, learners }: SingleDecreeBounds): ClusterLayout {
   let next = 0;
   const seats = (count: number): readonly NodeId[] => Array.from({ length: count }, () => nodeId(next++));
@@ -80,7 +80,7 @@ export type StateLayout = {
   readonly linksIndex: number;
   /** Index of the remaining budget of crashes and duplicates. */
   readonly faultBudgetIndex: number;
-  /** Index of the first acceptor. Each acceptor has one number, and the acceptors are the last part of a state. */
+  /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;
 };
 

@@ -65,8 +65,8 @@ type AcceptorMove = {
 };
 
 /**
- * A message in flight from an acceptor to another node. `nextStateId` is the acceptor's column once the message is
- * removed from it.
+ * A message in flight from an acceptor to another node. The message is stored in the acceptor's column (see the top of
+ * this file). `nextStateId` is the id of the same column without this message.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 

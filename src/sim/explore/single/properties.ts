@@ -1,6 +1,7 @@
 /**
- * The history of a node: all of its earlier actions on which a property depends. A crash does not undo them, so the
- * history is stored beside the state of the node.
+ * Checks properties on the histories of nodes. A node's history records its past promises, votes, proposals and
+ * decisions. These still count after a crash, even if the node has forgotten them. So the history is stored separately
+ * from the node's state.
  */
 import {
   type Ballot,
@@ -251,8 +252,9 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // Every lower ballot must be safe. `lower` lists the ballots that have votes, and each is checked separately. The
-      // ballots without votes need only one check: a quorum has promised the proposal's ballot.
+      // At every lower ballot, a quorum must allow the proposed value (see `allowsValue`). Ballots in which some
+      // acceptor voted (`lower`) are checked one by one. For all other lower ballots, it is enough that a quorum has
+      // promised the proposal's ballot, since that quorum can no longer vote in them.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${labelOf(configuration, node)} proposes ${formatProposal(proposal, ballotText)}`;
