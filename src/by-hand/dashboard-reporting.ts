@@ -50,8 +50,8 @@ export class DashboardReporting {
   /** The fake `boot` inputs that we created to send the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
   /**
-   * The boot input of the state dump that the current dashboard waits for. Reports of steps begin as soon as the worker
-   * has reported this dump.
+   * The state dump (a fake `boot` input) that the current dashboard still waits for, or null. The dashboard needs the
+   * node's state first, so steps are reported only after the worker has reported this dump.
    */
   #pendingStateDump: Input | null = null;
   #isReporting = false;
@@ -306,8 +306,8 @@ export class DashboardLink {
     const { name: clock, zeroMs } = hubStartTime(discoveryRecord);
     const hello = { ...this.options.hello, ...(clock === null ? {} : { clock }) };
     const socket: WebSocketClient = new WebSocketClient({
-      // The view token is left out, since the hub treats a connection with a view token as a viewer. A node sends the
-      // control token in the header.
+      // The discovery file's URL may contain the view token, with which the hub would treat this node as a viewer. So
+      // the token is removed from the URL. The node sends the control token in a header instead.
       url: new URL('/', discoveryRecord.url).href,
       token: discoveryRecord.controlToken,
       ...(discoveryRecord.url.startsWith('wss:') ? { clientOptions: this.options.remoteDashboards?.tlsOptions } : {}),

@@ -24,7 +24,8 @@ export type MulticastOptions = {
    */
   readonly interface: string | null;
   /**
-   * The time to live of datagrams, if an option sets it. Null stands for 0 on loopback, and for 1 on another interface.
+   * The multicast time to live (TTL), if an option sets it. If null, the TTL is 0 on the loopback interface and 1 on
+   * any other interface.
    */
   readonly timeToLive: number | null;
 };

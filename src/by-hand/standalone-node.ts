@@ -324,8 +324,9 @@ function createPeerTracker(
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // A client still gets a greeting in reply. The greeting shows the client that the configurations differ, so it
-        // can tell its user. Without a reply, the client would wait forever.
+        // The sender has another configuration, so its datagram is refused. If it is a client, a replica still replies
+        // with a greeting. From the greeting, the client sees that the configurations differ, and can tell its user.
+        // Without a reply, the client would wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }
@@ -400,10 +401,12 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: detects a second process with the same replica id on another host. Two such processes would each
-// miss some of the replica's messages. Suppose the configuration file puts replica 1 on host A, but the user starts it
-// on host B. The new process then first asks host A whether replica 1 already runs on A. A single host needs no check,
-// since the second process cannot bind the port.
+// Duplicate-id check: detects that the same replica id runs on two hosts. Each of the two processes would miss some of
+// the replica's messages.
+//
+// For example, the configuration file puts replica 1 on host A, but the user starts it on host B. Before it begins, the
+// new process asks host A whether replica 1 already runs there. A cluster on one host needs no check, since a second
+// process cannot bind the replica's port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

@@ -130,8 +130,8 @@ function usageErrorText(
 }
 
 /**
- * Patterns in commander's messages, each with its replacement. The new messages name the option and its value first,
- * like all error messages of this program.
+ * Rewrites for the error messages of the `commander` library: a pattern and its replacement. The new messages name the
+ * option and its value first, like all error messages of this program.
  */
 const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^option '(--[\w-]+)[^']*' argument '(.*)' is invalid\. /s, '$1 $2: '],

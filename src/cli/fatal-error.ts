@@ -63,8 +63,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // All runs have ended, so a signal may end the process at once. Otherwise the program could wait forever for a reader
-  // that has stopped reading.
+  // From here on, a signal ends the process at once. That is safe, since all runs have ended. It is needed because the
+  // flush below waits forever if the reader of the pipe has stopped reading.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }
@@ -77,8 +77,8 @@ export function exitAfterFlush(code: number): void {
 }
 
 /**
- * Exits after a write to standard output has failed. If the reader just closed the pipe, as in `paxos-tui presets |
- * head -n 1`, the exit code is `codeUnread`.
+ * Exits after a write to standard output has failed. If the reader merely closed the pipe, the exit code is
+ * `codeUnread`. That happens, for example, in `paxos-tui presets | head -n 1`.
  */
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);

@@ -8,8 +8,8 @@ export function isHeadless(options: RunOptions): boolean {
 }
 
 /**
- * Explains why there is no dashboard. Call it after the run has started, so that an error about the input is printed
- * alone.
+ * Tells the user that the run has no dashboard because there is no terminal. Call it only after the run has started.
+ * Then a user who gave invalid input sees just the error, without this notice.
  */
 export function reportHeadlessFallback({ headless, json }: RunOptions): void {
   if (headless === true || json === true) return;

@@ -1,7 +1,7 @@
 /**
  * The conventions of each edition of the course: how its programs are started, and how they receive their
- * configuration. Most editions have a script for each role. The edition of 2025 starts `python3 src/main.py -r ROLE -p
- * ID`, and its programs read a configuration file at a fixed path.
+ * configuration. Most editions have a script for each role. In the edition of 2025, programs read a configuration file
+ * at a fixed path, and are started with `python3 src/main.py -r ROLE -p ID`.
  */
 import { type GroupName, groupNames } from '../paxos/groups.js';
 import type { ProgramAddress } from './frames.js';

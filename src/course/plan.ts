@@ -49,7 +49,10 @@ export type CoursePlan = {
   readonly sharedLossRatio: number;
   readonly nemesis: readonly NemesisName[];
   readonly nemesisIntervalMs: number;
-  /** Whether datagrams may leave this machine if no separate network can be created. */
+  /**
+   * Whether the programs may run even if their datagrams would leave this machine (--may-leave). This matters only if
+   * no separate network namespace can be created.
+   */
   readonly allowsExternalTraffic: boolean;
   /** The seed, an unsigned 32-bit number. */
   readonly seed: number;

@@ -270,7 +270,8 @@ readFrames(process.stdin, {
 });
 process.stdin.on('end', () => process.exit(0));
 process.stdout.on('error', () => process.exit(0));
-// The relay ignores signals to the terminal's processes. It exits when the session closes its input.
+// Signals such as ctrl-c reach every process of the terminal, but the relay ignores them. It exits when the session
+// closes the relay's standard input.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, () => {});
 const pollProgramSockets = (): void => {
   checkProgramSockets();
@@ -293,8 +294,8 @@ type UdpListener = {
 
 /**
  * Options for a socket that shares its port with the programs' sockets. On Linux we set both SO_REUSEADDR and
- * SO_REUSEPORT, since a program may use either. macOS refuses `reusePort` for these sockets, and Node.js supports it
- * only from version 22.12 on.
+ * SO_REUSEPORT, since a program may use either. Other systems get only SO_REUSEADDR, since macOS refuses `reusePort`
+ * for these sockets. `reusePort` needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -44,8 +44,9 @@ const networkSetupScript =
   'for each in $addresses; do ip address add "$each/32" dev lo 2>/dev/null; done; exec "$@"';
 
 /**
- * Opens the sockets that share a port with the programs, and passes them to the relay. Linux has two ways to share a
- * port. Node.js supports both only from version 22.12 on, but Perl always does.
+ * Opens the sockets that share a port with the programs, and passes them to the relay. These sockets need both
+ * SO_REUSEADDR and SO_REUSEPORT, since a program may use either. The script is in Perl because Node.js cannot set
+ * SO_REUSEPORT before version 22.12.
  */
 const perlSocketScript = `
 use Socket; $^F = 255;
@@ -60,8 +61,8 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Starts the relay through Perl. Without Perl the relay opens the sockets itself, and cannot share the port of some
- * programs.
+ * Starts the relay through `perlSocketScript`. If Perl is not installed, the relay is started directly and opens the
+ * sockets itself. It may then be unable to share a port with a program that uses only SO_REUSEPORT.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

@@ -375,8 +375,8 @@ class CourseSession {
   }
 
   /**
-   * Starts an extra client for a typed value. A running client cannot be used, since it may read its input to the end
-   * before it sends anything.
+   * Starts an extra client to submit a value that the user typed. The value cannot go to a running client, since some
+   * clients send nothing until their standard input is closed.
    */
   #submitTypedValue(value: string): Promise<SessionAnswer> | SessionAnswer {
     const id = manualClientId(this.plan);
@@ -554,8 +554,8 @@ const externalTrafficText =
   'with --may-leave';
 
 /**
- * Returns a multicast address and ports for this program alone. A separate address is not enough, since some programs
- * receive everything sent to their port.
+ * Returns a multicast address and ports that only this program uses. The ports must differ too, since some programs
+ * receive every datagram to their port, whatever its multicast address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
   // The ports depend on the seed, so that two runs in this machine's network rarely use the same ones.

@@ -7,8 +7,9 @@ import { truncateText } from './program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words.js';
 
 /**
- * Whether the current faults can explain an unanswered request. A program must cope with delays and with the loss of
- * some messages. So those faults do not count if they affect all links equally.
+ * Whether the current faults can explain an unanswered request. Delays and partial loss that affect all links equally
+ * are no explanation, since a program must cope with them. All other faults count, such as a partition or a paused
+ * node.
  */
 export function mayFaultsBlockRequests(
   { rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>,
@@ -25,8 +26,8 @@ type SentMessageCounts = { count: number; readonly countByType: Map<string, numb
 
 /**
  * A program counts as flooding if it sends more than this many messages a second per peer. The limit is high, since
- * some programs send many heartbeats. Each client request raises it by `messagesPerRequestMax`, since a leader sends
- * each peer several messages per request.
+ * some programs send many heartbeats. A leader also sends each peer several messages per client request. So the limit
+ * grows by `messagesPerRequestMax` for each client request in that second.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

@@ -166,7 +166,8 @@ export class ClientLoad {
       if (hasChanged) changedMs = nowMs;
       const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
       if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // The first answers often differ for a moment, so only the second round is reported.
+      // Tells the user once that the answers differ. This waits for the second round of reads, since answers in the
+      // first round often differ only for a moment.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(

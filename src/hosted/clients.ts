@@ -59,9 +59,9 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * Id of the last request that timed out. If its answer arrives during the next request, the program answers one
-   * request late. The id is 0 if the program sent or received other messages before the timeout, since we cannot tell
-   * then.
+   * Detects a program that is always one request behind. This is the id of the last request that timed out. If the
+   * answer to it arrives while the next request is pending, the program is behind. The id is 0 if the program sent or
+   * received other messages before the timeout, since the test then proves nothing.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -153,8 +153,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs print an answer only when they receive their next message. We can detect this only if this request
-    // was the program's only traffic before the timeout.
+    // Some programs print an answer only when their next message arrives, so they are always one request behind. We can
+    // detect this only if the program has sent and received nothing but this request since we sent it.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -66,8 +66,8 @@ export class MachineLoad {
   }
 
   /**
-   * Which software uses most of the processor time while no processor is idle: hosted programs ('ours') or others
-   * ('theirs'). It is null if a processor is idle, or if the times are unknown.
+   * The cause of a fully loaded machine: 'ours' if the hosted programs use most of the processor time, 'theirs' if
+   * other software does. Null if the machine has idle time left, or if the times are unknown.
    */
   get shortage(): 'ours' | 'theirs' | null {
     return this.#shortage;
@@ -148,7 +148,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
   const self = entries.find(({ pid }) => pid === process.pid);
   const own = new Set(entries.filter((entry) => entry === self || sessions.has(entry.sessionId)));
   const isOwn = new Set([...own].map(({ pid }) => pid));
-  // Most parents are listed before their children, so two rounds are usually enough.
+  // Adds the children of known processes until a pass finds no new one. Two passes are usually enough, since most
+  // parents are listed before their children.
   for (let before = -1; before < own.size; ) {
     before = own.size;
     for (const entry of entries) {

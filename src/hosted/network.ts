@@ -1,8 +1,10 @@
 /**
  * The simulated network between hosted programs. It decides at random whether each copy of a message is lost or
- * delayed, by the same rules as between the nodes of a simulation. The random numbers come from the seed. Messages from
- * and to clients are lost or late only if a fault names the sender or the receiver. So unless a fault names a client,
- * only the programs are responsible for what clients observe.
+ * delayed, by the same rules as between the nodes of a simulation. The random numbers come from the seed.
+ *
+ * Faults of the whole network spare messages from and to clients. Such a message is lost or delayed only if a fault
+ * names its sender or its receiver. So without such a fault, only the programs are responsible for what clients
+ * observe.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../faults/fate.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../faults/held-messages.js';
@@ -18,8 +20,8 @@ export type HostedEnvelope = {
   readonly key: MessageKey;
   readonly from: NetworkParticipant;
   /**
-   * The name of the sender in the message. If a node forwards a client's request, the message may name the client
-   * instead.
+   * The sender's name as written in the message. It usually names `from`. But a node that forwards a client's request
+   * may write the client's name here.
    */
   readonly src: string;
   readonly to: NetworkParticipant;
@@ -71,8 +73,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages get no loss bursts. `bursts` identifies rules by their index in `faultSettings`. Client messages
-    // use a shorter list of rules, in which those indexes would be wrong.
+    // Loss bursts are not applied to client messages. The reason is that `bursts` refers to rules by their index in
+    // `faultSettings`. Client messages use the shorter list in `#clientFaults`, where those indexes would be wrong.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

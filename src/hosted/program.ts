@@ -54,12 +54,15 @@ const killAttemptsMax = 200;
 const killRetryMs = 10;
 
 /**
- * This variable makes Python flush all output, and many containers set it. Hosted programs do not inherit it, since
- * otherwise nobody would notice that a program itself does not flush.
+ * This variable makes Python flush all output, and many containers set it. Hosted programs do not inherit it, because
+ * it would hide a common bug: a program that forgets to flush.
  */
 const flushVariable = 'PYTHONUNBUFFERED';
 
-/** Starts a process in a group of its own. Its output is read as it comes, and a failure is a result, not an error. */
+/**
+ * Starts a process in its own process group. Its output is streamed, not buffered. If the process fails, the promise
+ * resolves with the failure instead of rejecting.
+ */
 const startProcess = ({ command, commandArguments, folder }: ProgramOptions, env: NodeJS.ProcessEnv) =>
   execa(command, commandArguments, { cwd: folder, env, detached: true, buffer: false, reject: false });
 
@@ -188,8 +191,8 @@ export class Program {
   }
 
   /**
-   * Returns a hint for the warning that the program prints nothing. It is empty unless the program runs Python and did
-   * not inherit `flushVariable`.
+   * Returns a hint to append to the warning that the program prints nothing. The hint is for a Python program whose
+   * user has set PYTHONUNBUFFERED, which hosted programs do not inherit. In all other cases it is empty.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
@@ -292,9 +295,11 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Passes complete lines to `take`, without their newlines. A line that is too long is dropped and reported to
- * `onTooLong`. Without `onTooLong`, the beginning of the line is passed on. Text after the last newline counts as a
- * line if `isLastLineWhole` returns true. The returned function returns the unfinished line.
+ * Passes complete lines to `take`, without their newlines. Returns a function that gives the text received since the
+ * last newline.
+ * - A line that is too long is dropped and reported to `onTooLong`. If there is no `onTooLong`, the beginning of the
+ *   line is passed on instead.
+ * - When the stream ends, text after the last newline counts as a line if `isLastLineWhole` returns true.
  */
 function readLines(
   stream: Readable,

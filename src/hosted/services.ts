@@ -87,8 +87,8 @@ function createLinearizableStore(): KeyValueStore {
 const oldValuesPerKeyMax = 64;
 
 /**
- * Creates a sequentially consistent store. All readers see the writes in the same order. A reader may see an old state,
- * but never an older one than before.
+ * Creates a sequentially consistent store. All readers see the writes in the same order. A reader may see a stale
+ * state, but never a state older than one that it has already seen.
  */
 function createSequentialStore(random: Random): KeyValueStore {
   const writes = new Map<string, { readonly writeNumber: number; readonly value: unknown }[]>();

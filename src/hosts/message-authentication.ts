@@ -29,7 +29,10 @@ const recipientOffset = sequenceNumberOffset + sequenceNumberBytes;
 const partIndexOffset = recipientOffset + incarnationIdBytes;
 export const headerBytes = partIndexOffset + 2;
 
-/** Length of the prefix of a start id by which senders are found. Two start ids hardly ever have the same prefix. */
+/**
+ * Senders are looked up by this many leading bytes of their start id, the random id that each process picks when it
+ * starts. Two start ids hardly ever share these bytes.
+ */
 const incarnationPrefixBytes = 6;
 
 /** A placeholder for a start id that is not known yet. */
@@ -39,8 +42,9 @@ export const versionHeader = Buffer.from([...magic, protocolVersion]);
 
 const rememberedSendersMax = 2_048;
 /**
- * Size of the window for replay detection. A datagram is refused as a replay if at least this number of newer datagrams
- * arrived before it. In practice, datagrams do not overtake each other that far.
+ * Number of sequence numbers that a receiver remembers for each sender, to detect replays. A late datagram may be
+ * mistaken for a replay if a datagram whose number is higher by at least this much has overtaken it. In practice,
+ * datagrams do not overtake each other that far.
  */
 const replayWindow = 512;
 /** The nonce. Its first bytes are always zero. */
@@ -68,10 +72,10 @@ type VerifiedDatagram = {
    */
   readonly incarnationId: Buffer;
   /**
-   * Compares the receiver's start id in the datagram with our own:
-   * - 'this': it is our current start id.
-   * - 'earlier': the datagram was meant for this node before a restart.
-   * - 'nobody': the sender did not know our start id.
+   * Each datagram names the start id of its intended receiver. This field says which start of our process that is:
+   * - 'this': the current start.
+   * - 'earlier': an earlier start, so the datagram was meant for this node before a restart.
+   * - 'nobody': none, since the sender did not know our start id.
    */
   readonly recipientIncarnation: 'this' | 'nobody' | 'earlier';
   readonly sequenceNumber: number;

@@ -190,9 +190,10 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different key. We answer its request for our start id, so that it can warn its user too. This
-      // is safe: the answer is no longer than the request, so it cannot amplify an attack. And the answer asks for
-      // nothing, so the two nodes cannot keep answering each other.
+      // The sender uses a different key. If it asks for our start id, we answer anyway. Our answer fails its key check,
+      // so the sender can warn its user too. Answering is safe for two reasons:
+      // - The answer is no longer than the request, so it cannot amplify an attack.
+      // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
       if (asker !== null) greet({ ...newPeer(sender.address, sender.port), incarnationId: asker });
       return;

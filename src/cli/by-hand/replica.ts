@@ -193,7 +193,7 @@ export type ReplicaOutput = {
 };
 
 /**
- * The history hash is printed after every second slot, unless this slot is a no-op. If two replicas print the same hash
+ * The history hash is printed after slots 1, 3, 5 and so on, but not after a no-op. If two replicas print the same hash
  * for a slot, their histories are equal.
  */
 const slotsPerHistoryHash = 2;
@@ -276,8 +276,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces a new leader. The owner of the `candidate` ballot has become leader once it sends a
-   * heartbeat or an accept with that ballot.
+   * Returns a line that announces a new leader. `candidate` is the ballot that this replica last promised. A heartbeat
+   * or an accept with that ballot shows that its owner has won the election.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];

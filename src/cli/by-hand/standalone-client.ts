@@ -230,7 +230,7 @@ export function createClientRequestLog(
       const request = pendingRequests.get(sequence);
       if (request === undefined) return;
       pendingRequests.delete(sequence);
-      // Only commands create a session at the replicas. A read does not.
+      // Every operation except a read creates a session at the replicas. `end-session` removes the session.
       if (!isRead(request.operation)) hasSession = request.operation !== endSessionCommand;
       const latencyMs = nowMs() - request.sentAtMs;
       const { requestNumber, operation } = request;

@@ -201,9 +201,9 @@ const refusalHints: { readonly [reason in DatagramRefusalReason]?: string } = {
 const replyTimeoutMs = 10_000;
 
 /**
- * The replies that each request expects. A node resends these requests until it gets a reply, and warns if none comes.
- * The warning matters if the receiver has another version or other multicast groups: the receiver then refuses the
- * request, but says so only in its own terminal.
+ * The replies that each request expects. A node resends these requests until it gets a reply, and warns its user if
+ * none comes. Without the warning, the user might see no error at all. For example, a receiver with another version or
+ * other multicast groups refuses the request, but says so only in its own terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: 'no acceptor answers' },

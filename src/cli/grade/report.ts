@@ -103,7 +103,10 @@ export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[])
   return [head, ...rows].map((row) => `${row.map(csvCell).join(',')}\r\n`).join('');
 }
 
-/** Quotes a cell if it begins like a formula, since the text comes from the submissions. */
+/**
+ * Formats a CSV cell. The text comes from the submissions, so a spreadsheet must not run it as a formula. Text that
+ * begins like a formula therefore gets a leading apostrophe.
+ */
 function csvCell(text: string): string {
   const plain = printable(text);
   const harmless = /^[=+\-@]/.test(plain) ? `'${plain}` : plain;

@@ -42,7 +42,7 @@ export type HostOptions = {
   readonly junit?: string;
 };
 
-/** Number of concurrent clients: for each node if `isEach`, otherwise in all. */
+/** Number of concurrent clients. `count` is per node if `isEach` is true, and the total otherwise. */
 export type Concurrency = { readonly count: number; readonly isEach: boolean };
 
 const headlessTimeLimitS = 60;

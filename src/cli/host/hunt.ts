@@ -102,7 +102,7 @@ async function search(
     progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
   });
   const [first] = failed;
-  // An interruption also ends the programs, so their end is not a failure.
+  // An interruption such as ctrl-c also ends the hosted programs. That must not be reported as their failure.
   if (isInterrupted()) return exitCodes.success;
   if (first === undefined) {
     progress.clear();

@@ -66,7 +66,10 @@ function introductionLines({ name, sentence, known }: BrokenVersion): readonly s
   return [name, ...indentText(sentence, columns), ...(known === null ? [] : indentText(`Known: ${known}`, columns))];
 }
 
-/** Returns the two certificates side by side, and the violations below. */
+/**
+ * Returns the evidence of the failure. It shows the certificate of each decision (the votes that prove it) side by
+ * side, and the violations below.
+ */
 function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): readonly string[] {
   const [run] = trace;
   if (run?.kind !== 'run') throw new Error('the scenario has no record that describes its run');

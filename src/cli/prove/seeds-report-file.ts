@@ -51,8 +51,8 @@ type ReportedFailure = SeedsReportFile['failures'][number];
 export const failuresShownMax = 10;
 
 /**
- * Adds up two reports that have no seed in common. The range of the result begins at the lowest seed of both reports,
- * and ends at the highest one.
+ * Adds up two reports that have no seed in common. The result's range, `first` to `last`, spans the ranges of both
+ * reports.
  */
 export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): SeedsReportFile {
   const sightings: Record<string, number> = { ...one.sightings };

@@ -206,8 +206,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     if (options.json === true) lines.push(recordingLine(record));
     else if (mode !== 'strokes') lines.push(...traffic.formatRecord(record));
   };
-  // Signals are watched only after the simulation. The simulation blocks the event loop, so a listener could not run
-  // meanwhile. Without a listener, a signal ends the program at once.
+  // The signal listener is installed only after the simulation, so that ctrl-c works during it. The simulation blocks
+  // the event loop, so a listener could not run. Without a listener, a signal ends the program at once.
   const trial = seedRunners[mode]({ preset, seed, createMachine, onRecord, ...faultProfilesOf(preset) });
   progress.clear();
   const interruption = watchForInterruption();

@@ -15,8 +15,8 @@ export type LogPrinter = {
 const levelRanks: { readonly [level in SentenceLevel]: number } = { debug: 0, info: 1, warning: 2, error: 3 };
 const warningStyle = '31';
 /**
- * Number of records that are printed together. `linesMax` is much higher, since the log must hold all lines about these
- * records.
+ * Records are added to the event log in batches of this size, and the new lines are printed after each batch. The event
+ * log keeps only `linesMax` lines. That limit is much higher, so that no line is dropped before it is printed.
  */
 const recordsPerBatch = 500;
 const linesMax = 10_000;

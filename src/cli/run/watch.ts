@@ -51,8 +51,8 @@ export type WatchContext = {
   /** Whether the end of the recording is missing. This value is needed only after the last record. */
   readonly isCutShort: boolean;
   /**
-   * Whether the records come from a file. Then a pause between two records does not mean that all earlier records have
-   * arrived.
+   * Whether the records come from a file. In a live run, the printer stops waiting for out-of-order records once no
+   * record has arrived for a while. With a file it keeps waiting, since a pause in reading proves nothing.
    */
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
@@ -96,7 +96,8 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // If the recording ends while the supervisor stops the nodes, the result from before the first stop may count.
+      // The recording may have been cut off during the shutdown. So if the expectation held before the supervisor
+      // stopped the first node, that result counts, unless the expectation failed later for a reason other than time.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -110,8 +111,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // At the end of a run, the supervisor stops all nodes one after another, without any other record between the
-        // stops. `beforeEnd` is the result from before the latest series of stops.
+        // The result should describe the cluster before its shutdown, so `beforeEnd` saves the result from that moment.
+        // A shutdown is recognised as a series of stops: the supervisor stops all nodes one after another, and writes
+        // no other record in between. Only the latest series counts.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -131,8 +133,9 @@ export function watchSession(
 }
 
 /**
- * Chooses between the results from before two stops of one series. Usually the earlier result counts. But the first
- * stop may come from a user, just before the run ended. So the later result counts if the expectation held only there.
+ * Chooses which result to keep during a series of node stops. `before` was taken before an earlier stop, and `now`
+ * before the current one. Usually `before` is kept. But the earlier stop may have come from a user, just before the
+ * shutdown began. So `now` is kept if the expectation holds in `now` but not in `before`.
  */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
