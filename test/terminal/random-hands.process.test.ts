@@ -66,13 +66,13 @@ async function expectAnswer(terminal: Terminal, rows: number): Promise<boolean> 
     const output = terminal.written();
     if (output.lastIndexOf(releasesTerminal) > output.lastIndexOf(takesTerminal)) terminal.signal('SIGCONT');
   }, 50);
-  const drawing = drawAfterKeys(terminal, rows);
-  drawing.catch(() => {}); // If the program has quit, no frame comes.
-  const frame = await Promise.race([terminal.exited.then(() => null), drawing]).finally(() => clearInterval(waking));
-  if (frame === null) return true;
-  expect(rowsWiderThan(columns, frame)).toEqual([]);
-  expect(terminal.screen().join('\n')).not.toMatch(/undefined|\bNaN\b|\[object |\u001b/);
-  return false;
+  const checking = drawAfterKeys(terminal, rows).then((frame) => {
+    expect(rowsWiderThan(columns, frame)).toEqual([]);
+    expect(terminal.screen().join('\n')).not.toMatch(/undefined|\bNaN\b|\[object |\u001b/);
+    return false;
+  });
+  checking.catch(() => {}); // If the program has quit, no frame comes.
+  return Promise.race([terminal.exited.then(() => true), checking]).finally(() => clearInterval(waking));
 }
 
 /**
@@ -131,6 +131,7 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
   let terminal = await open();
   const answersMs: number[] = [];
   while (isLong ? Date.now() < endMs : answersMs.length < shortBurstCount) {
+    terminal.forgetWritten();
     play(terminal, random);
     const askedAt = performance.now();
     const hasQuit = await expectAnswer(terminal, checkedRows[answersMs.length % 2] ?? 0);

@@ -25,6 +25,8 @@ export type Terminal = {
   hangUp(): void;
   /** Everything that the program wrote, with its escape sequences. */
   written(): string;
+  /** Empties `written`, which would otherwise grow too large in a long test. */
+  forgetWritten(): void;
   readonly emulator: InstanceType<typeof xterm.Terminal>;
   readonly exited: Promise<number>;
   /** Ends the program, whatever it is doing, and waits until it is gone. */
@@ -97,6 +99,9 @@ function openTerminal(
     signal: (name) => child.kill(name),
     hangUp: () => (child as unknown as { destroy(): void }).destroy(),
     written: () => written,
+    forgetWritten: () => {
+      written = '';
+    },
     close: async () => {
       try {
         child.kill('SIGKILL');
