@@ -63,16 +63,28 @@ const actingNodeNamesMax = 4;
 
 /**
  * Returns the names of the acting nodes. The sentence of the row begins with these names. The text is empty for events
- * of the whole cluster.
+ * of the whole cluster. A colon follows if the sentence has its own subject. Otherwise its verb is singular, so several
+ * nodes become "each of l1 and l2".
  */
-export function actingNodeNames({ nodes }: DiagramRow, { label }: DiagramNames): string {
+export function actingNodeNames(
+  row: DiagramRow,
+  diagramNames: DiagramNames,
+  sentence = rowSentence(row, diagramNames),
+): string {
+  const { nodes } = row;
+  if (nodes.length === 0) return '';
   const inOrder = [...nodes].sort((a, b) => a - b);
   const names = inOrder
     .slice(0, nodes.length > actingNodeNamesMax ? actingNodeNamesMax - 1 : actingNodeNamesMax)
-    .map(label);
+    .map(diagramNames.label);
   const more = nodes.length - names.length;
-  return nodes.length < 2 ? (names[0] ?? '') : `${formatList(more === 0 ? names : [...names, `${more} more`])}:`;
+  const list = formatList(more === 0 ? names : [...names, `${more} more`]);
+  if (!leadingVerbPattern.test(sentence)) return `${list}:`;
+  return nodes.length === 1 ? list : `each of ${list}`;
 }
+
+/** Matches a sentence that lacks its subject, or a line that a program printed. "apples is chosen" has a subject. */
+const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
 /** Returns the sentence without the acting nodes. */
 export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
@@ -97,6 +109,7 @@ function shortenActions(actions: readonly string[]): readonly string[] {
   return [...kinds].flatMap(([kind, rests]) => {
     const [first = ''] = rests;
     if (rests.length > 1 && rests.every((rest) => rest === first)) {
+      if (kind === 'is answered: ') return [`gets ${rests.length} answers, each ${first}`];
       return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
     }
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
@@ -297,8 +310,10 @@ function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate 
 }
 
 /** Returns the acting nodes and the sentence in lower case. */
-export const searchableRowText = (row: DiagramRow, diagramNames: DiagramNames): string =>
-  `${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}`.toLowerCase();
+export function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string {
+  const sentence = rowSentence(row, diagramNames);
+  return `${actingNodeNames(row, diagramNames, sentence)} ${sentence}`.toLowerCase();
+}
 
 function isRowAboutDecree({ turningPoint, messages }: DiagramRow, decree: number): boolean {
   if (turningPoint?.type === 'chosen')

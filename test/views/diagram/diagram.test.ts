@@ -14,7 +14,7 @@ import type { RunStartRecord, TraceRecord } from '../../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../../src/sim/run-seed.js';
 import { createWorld, loopbackPace } from '../../../src/sim/world.js';
 import { createDiagramColumns, drawDiagramRow } from '../../../src/views/diagram/drawing.js';
-import { diagramNamesOf, rowSentence, shortRowSentence } from '../../../src/views/diagram/row-text.js';
+import { actingNodeNames, diagramNamesOf, rowSentence, shortRowSentence } from '../../../src/views/diagram/row-text.js';
 import { type DiagramRow, DiagramRows, isShownAtLevel, coversEvent } from '../../../src/views/diagram/rows.js';
 import { TurningPointFold } from '../../../src/views/diagram/turning-points.js';
 import { createEventLog } from '../../../src/views/sentences/event-log.js';
@@ -174,16 +174,22 @@ describe('what a person reads', () => {
       ...[1, 2, 3, 4, 5].map((k) => `asks for get k${k}`),
     );
     expect(shortRowSentence(busy, diagramNames)).toBe(
-      'is answered: ok, 5 times; asks for get k1, get k2, get k3 and 2 more',
+      'gets 5 answers, each ok; asks for get k1, get k2, get k3 and 2 more',
     );
     expect(rowSentence(busy, diagramNames)).toContain('asks for get k5');
     expect(shortRowSentence(telling('is answered: ok', 'is answered: ok'), diagramNames)).toBe(
-      'is answered: ok, twice',
+      'gets 2 answers, each ok',
     );
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
     expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; and 3 more like this');
     const calm = telling('is answered: ok', 'asks for get k1', 'asks for get k2');
     expect(shortRowSentence(calm, diagramNames)).toBe(rowSentence(calm, diagramNames));
+    const named = (text: string, ...nodes: number[]): string =>
+      `${actingNodeNames({ ...telling(text), nodes: nodes as NodeId[] }, diagramNames)} ${text}`;
+    expect(named('applies slot 3', 1)).toBe('r1 applies slot 3');
+    expect(named('applies slot 3', 1, 2)).toBe('each of r1 and r2 applies slot 3');
+    for (const text of ['slot 3 is decided', 'slots 3-4 are decided', '1.r1 is pre-empted', 'apples is chosen'])
+      expect(named(text, 1)).toBe(`r1: ${text}`);
   });
 
   test('shows who is gone, and that what is sent there is lost', async () => {
