@@ -33,17 +33,17 @@ describe('the panel', () => {
       .command('lie a2')
       .press('B');
     const text = textOf(run);
-    expect(text).toMatch(/In force now\n › loss 20% on all links +loss 20%\n/);
+    expect(text).toMatch(/In force now\n › loss 20 % on all links +loss 20%\n/);
     expect(text).toMatch(/cut from p0 to a3 +cut p0 -> a3\n/);
-    expect(text).toMatch(/a4 will crash at accept number 1 from now, before its answer is on disk/);
+    expect(text).toMatch(/a4 will crash at its next accept, before its answer is on disk/);
     expect(text).toMatch(/a2 has a lying disk now: it confirms writes, but loses them in a crash/);
   });
 
   test('x takes the chosen fault away and stays where it was', () => {
     const run = new FaultyRun();
     run.command('loss 20%').command('reorder 30%').command('delay 80ms').press('B', 'j', 'x');
-    expect(run.notice).toBe('Removed: 30% of messages on all links are overtaken by later ones.');
-    expect(pointedAt(run)).toBe('delay 80 ms on all links (at full pace)');
+    expect(run.notice).toBe('Removed: 30 % of messages on all links are overtaken by later ones.');
+    expect(pointedAt(run)).toBe('delay 80 ms on all links');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
     expect(run.press('x').notice).toBe('Only a fault that is in force can be removed. Select one in the upper list.');

@@ -28,7 +28,7 @@ test.each(['log', 'broadcast'] as const)(
       types: ['slot-prepare', vote],
     };
     expect(faultCommandText(hold, names)).toBe('hold prepare accepted');
-    expect(faultSentence(hold, names)).toBe('prepare and accepted messages on all links are held');
+    expect(faultSentence(hold, names, 'full')).toBe('prepare and accepted messages on all links are held');
     expect(parseFault(replaceMessageNames(faultCommandText(hold, names), protocol), names, crashOf)).toEqual({
       ok: true,
       value: hold,
@@ -40,7 +40,7 @@ test('every fault has a sentence of its own', () => {
   fc.assert(
     fc.property(fault, fault, (one, other) => {
       const differs = faultCommandText(one, names) !== faultCommandText(other, names);
-      expect(faultSentence(one, names) !== faultSentence(other, names)).toBe(differs);
+      expect(faultSentence(one, names, 'normal') !== faultSentence(other, names, 'normal')).toBe(differs);
     }),
   );
 });
@@ -154,13 +154,13 @@ describe('messages of hosted programs have the names that these give them', () =
   }));
   test.each([
     ['hold vote n2 -> n1', 'hold vote n2 -> n1', 'vote messages from n2 to n1 are held'],
-    ['loss 20% of append vote', 'loss 20% of append vote', 'loss 20% of append and vote messages'],
+    ['loss 20% of append vote', 'loss 20% of append vote', 'loss 20 % of append and vote messages'],
     ['hold n2', 'hold n2', 'messages from and to n2 are held'],
   ])('%s', (text, words, sentence) => {
     const read = parseFault(text, hosted, crashOf);
     if (!read.ok) throw new Error(read.reason);
     expect(faultCommandText(read.value, hosted)).toBe(words);
     expect(parseFault(words, hosted, crashOf)).toEqual(read);
-    expect(faultSentence(read.value, hosted)).toContain(sentence);
+    expect(faultSentence(read.value, hosted, 'full')).toContain(sentence);
   });
 });

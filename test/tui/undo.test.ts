@@ -30,7 +30,7 @@ test('every fault that is typed is in force, and each U takes the latest away', 
   expect(run.press('U').notice).toBe('Undone: p1 was resumed.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
-  expect(run.press('U').notice).toMatch(/^Undone: a4 will crash at accept number 1/);
+  expect(run.press('U').notice).toMatch(/^Undone: a4 will crash at its next accept/);
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
   expect(inForce(run)).toEqual(['loss 20%']);
@@ -87,7 +87,7 @@ describe('what somebody else does meanwhile', () => {
       rules: run.rules.filter(({ reorderRatio }) => reorderRatio === 0),
       groups: [],
     });
-    expect(run.press('U').notice).toMatch(/^Cannot undo "30% of messages.*": the fault has been changed/);
+    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*": the fault has been changed/);
     expect(inForce(run)).toEqual(['cut p0 -> a3']);
     run.press('U');
     expect(inForce(run)).toEqual([]);

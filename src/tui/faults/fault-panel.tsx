@@ -77,7 +77,7 @@ function faultInForceRows(
   const names = nodesOf(facts);
   const waiting =
     fault.type === 'links' && fault.effect.kind === 'hold' ? countMessagesHeldBy(fault, facts.heldMessages) : 0;
-  const sentence = `${faultSentence(fault, names)}${waiting === 0 ? '' : ` (${waiting} waiting)`}`;
+  const sentence = `${faultSentence(fault, names, facts.cluster.pace)}${waiting === 0 ? '' : ` (${waiting} waiting)`}`;
   const command = faultCommandText(fault, names);
   // For a partition, the description and the command are the same text, which is shown only once.
   const words = command === sentence ? '' : command;

@@ -110,7 +110,7 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
 /** Adds a fault. If both `fault` and `replaced` are network faults, the same request also removes `replaced`. */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
-  const sentence = faultSentence(fault, nodesOf(facts));
+  const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
   const done = `In force: ${sentence}.`;
   const before = expectedNetworkFaults(state, facts);
   const kept = replaced === null ? before : withoutNetworkFault(before, replaced);
@@ -124,7 +124,7 @@ function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault |
 
 export function removeFault(state: State, facts: RunFacts, fault: Fault): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, { ...inactiveFaultOf(fault.type), node: fault.node });
-  const sentence = faultSentence(fault, nodesOf(facts));
+  const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
   const before = expectedNetworkFaults(state, facts);
   return setNetworkFaults(before, withoutNetworkFault(before, fault), `Removed: ${sentence}.`, `removing ${sentence}`);
 }
@@ -142,7 +142,12 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
 export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
   const waiting = facts.heldMessages.length === 0 ? '' : ' Some messages are still held: press h to see them.';
   const done = `All network faults have ended.${waiting}`;
-  return setNetworkFaults(expectedNetworkFaults(state, facts), { rules: [], groups: [] }, done, 'healing everything');
+  return setNetworkFaults(
+    expectedNetworkFaults(state, facts),
+    { rules: [], groups: [] },
+    done,
+    'the removal of all network faults',
+  );
 }
 
 /** Reverts a change. Returns null if another user has changed the same fault in the meantime. */

@@ -1,4 +1,5 @@
 /** The current faults and their texts on the screen. The faults may come from any user or program. */
+import type { PaceName } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { Message } from '../../paxos/message.js';
 import { nodeFaultNames, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
@@ -16,7 +17,7 @@ import {
 } from '../../views/faults/fault.js';
 import { type RunFacts, nodesOf } from '../facts.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { type NamedNodes, nodesText, ratioCommandText } from '../../views/faults/fault-grammar.js';
+import { delayTexts, type NamedNodes, nodesText, ratioCommandText } from '../../views/faults/fault-grammar.js';
 import {
   endsWithProcess,
   inactiveFaultOf,
@@ -109,10 +110,10 @@ export const nodeTableFaultTexts = (node: NodeView): readonly string[] =>
 
 // Describes a fault in plain words: its effect, and the nodes or links that it affects.
 
-export function faultSentence(fault: Fault, names: NamedNodes): string {
+export function faultSentence(fault: Fault, names: NamedNodes, pace: PaceName): string {
   switch (fault.type) {
     case 'links':
-      return linkSentence(fault, names);
+      return linkSentence(fault, names, pace);
     case 'partition':
       return `partition ${fault.groups.map((group) => nodesText(group, names)).join(' | ')}`;
     default:
@@ -120,7 +121,7 @@ export function faultSentence(fault: Fault, names: NamedNodes): string {
   }
 }
 
-function linkSentence(fault: LinkFault, names: NamedNodes): string {
+function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): string {
   const { effect, affectedLinks, types } = fault;
   const place = affectedLinksText(affectedLinks, names);
   if (isLinkCut(fault)) return `cut ${place}`;
@@ -128,27 +129,30 @@ function linkSentence(fault: LinkFault, names: NamedNodes): string {
   switch (effect.kind) {
     case 'loss':
       return types === null
-        ? `loss ${ratioCommandText(effect.ratio)} ${place}`
-        : `loss ${ratioCommandText(effect.ratio)} of ${what}`;
+        ? `loss ${percentText(effect.ratio)} ${place}`
+        : `loss ${percentText(effect.ratio)} of ${what}`;
     case 'burst': {
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const figures =
-        `${ratioCommandText(enterRatio)} chance per message that a burst starts, ` +
-        `${ratioCommandText(leaveRatio)} that it ends`;
-      return `burst loss of ${what}: ${figures}; ${ratioCommandText(lossRatio)} loss during a burst`;
+        `${percentText(enterRatio)} chance per message that a burst starts, ` +
+        `${percentText(leaveRatio)} that it ends`;
+      return `burst loss of ${what}: ${figures}; ${percentText(lossRatio)} loss during a burst`;
     }
     case 'delay': {
-      const span = effect.minMs === effect.maxMs ? `${effect.maxMs} ms` : `${effect.minMs} to ${effect.maxMs} ms`;
-      return types === null ? `delay ${span} ${place} (at full pace)` : `delay ${span} for ${what} (at full pace)`;
+      const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);
+      return `delay ${span} ${types === null ? place : `for ${what}`}${note}`;
     }
     case 'duplicate':
-      return `${ratioCommandText(effect.ratio)} of ${what} arrive twice`;
+      return `${percentText(effect.ratio)} of ${what} arrive twice`;
     case 'reorder':
-      return `${ratioCommandText(effect.ratio)} of ${what} are overtaken by later ones`;
+      return `${percentText(effect.ratio)} of ${what} are overtaken by later ones`;
     case 'hold':
       return `${what} are held`;
   }
 }
+
+/** Formats a ratio exactly, with a space as in the header and the event log: "20 %". */
+const percentText = (ratio: number): string => ratioCommandText(ratio).replace('%', ' %');
 
 const messageTypesText = (types: readonly RuleMessageType[] | null): string =>
   types === null ? 'messages' : `${formatList(types.map(ruleTypeName))} messages`;

@@ -7,6 +7,7 @@ import { chosenProposalIn } from '../../views/outcome.js';
 import { formatBallotIn } from '../../views/node-cells.js';
 import { formatSeconds, formatThousands, formatList } from '../../views/words.js';
 import type { Evidence } from '../../checker/verdict.js';
+import { paces } from '../../faults/pace.js';
 import { faultsInForce, affectsNode, faultSentence } from '../faults/faults-in-force.js';
 import { type RunFacts, nodeLabelIn, nodeOf, nodesOf, type BranchOutcome } from '../facts.js';
 import { headerSentence } from '../frame/header.js';
@@ -68,7 +69,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       : url === null
         ? [pageRow('address', 'none: other terminals cannot watch this run')]
         : [
-            pageRow('watch from', 'another terminal with this command (read-only):'),
+            pageRow('to watch', 'run this command in another terminal (read-only):'),
             pageRow(null, `paxos-tui attach '${url}'`),
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('this dashboard', rights), ...attach] };
@@ -86,7 +87,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       pageRow('seed', String(preset.seed)),
       pageRow('storage', preset.storage),
       pageRow('events', eventCountText(facts)),
-      pageRow('expected', `${expect.outcome} within ${expect.withinMs / 1_000} s at full pace`),
+      pageRow('expected', `${expect.outcome} within ${limitText(expect.withinMs, facts)}`),
       ...facts.verdict.unknown.map((reason, index) => pageRow(index === 0 ? 'unknown' : '', reason)),
       ...checkedPropertyRows(facts),
       ...faultRows(faultsInForce(facts), facts),
@@ -164,7 +165,7 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
       ...roleRows,
       pageRow('process', `${node.processState}${node.pid === null ? '' : `, pid ${node.pid}`}`),
       pageRow('incarnation', node.incarnation === 0 ? 'not started yet' : String(node.incarnation)),
-      ...(node.exitReason === null ? [] : [pageRow('last words', node.exitReason)]),
+      ...(node.exitReason === null ? [] : [pageRow('how it ended', node.exitReason)]),
       pageRow('', ''),
       ...stateRows,
       pageRow('', ''),
@@ -192,7 +193,9 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
 
 function faultRows(faults: readonly Fault[], facts: RunFacts): readonly PageRow[] {
   if (faults.length === 0) return [pageRow('faults', 'none')];
-  return faults.map((fault, index) => pageRow(index === 0 ? 'faults' : '', faultSentence(fault, nodesOf(facts))));
+  return faults.map((fault, index) =>
+    pageRow(index === 0 ? 'faults' : '', faultSentence(fault, nodesOf(facts), facts.cluster.pace)),
+  );
 }
 
 // The page about a log line or a message. It shows the text in full, with node, time, fate and explanation.
@@ -457,4 +460,10 @@ function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
     .filter((text) => text !== '');
   const safety = violation === undefined ? 'safe' : `VIOLATED ${violation.property}`;
   return [`${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}`, ...outcome].join(', ');
+}
+
+/** Formats a time limit as the clock on the screen counts it: "400 s (20 s at full pace)". */
+function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
+  const stretched = `${(limitMs * paces[pace].timeScale) / 1_000} s`;
+  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s at full pace)`;
 }

@@ -1,6 +1,7 @@
 /**
  * Parses and writes the links and message types of a fault: "p0 -> a3", "a4", "acceptors -> all", "of promise accept".
  */
+import { type PaceName, paces } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
@@ -208,3 +209,16 @@ export const formatRatio = (ratio: number): string => `${Math.round(ratio * 1_00
 /** Formats a ratio so that `parseRatio` returns the same ratio. */
 export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
+
+/**
+ * Returns a delay as the clock on the screen counts it at this pace, such as "6 s". The second text is a note with the
+ * delay as it was typed, such as " (300 ms at full pace)". At full pace the note is empty.
+ */
+export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
+  const spanAt = (timeScale: number): string => {
+    const [unitMs, unit] = timeScale > 1 && maxMs * timeScale >= 1_000 ? [1_000, 's'] : [1, 'ms'];
+    const ends = new Set([minMs, maxMs].map((ms) => Number(((ms * timeScale) / unitMs).toFixed(3))));
+    return `${[...ends].join(' to ')} ${unit}`;
+  };
+  return [spanAt(paces[pace].timeScale), pace === 'full' ? '' : ` (${spanAt(1)} at full pace)`];
+}

@@ -312,7 +312,7 @@ export const crashCommandArguments = ({ point, on, nth }: Crash, label: string):
   `${label} ${point === 'torn-persist' ? 'torn' : point} ${ruleTypeName(on)}${nth === 1 ? '' : ` ${nth}`}`;
 
 const plannedCrashText = ({ point, on, nth }: Crash): string =>
-  `will crash ${crashPointTexts[point](`${on} number ${nth} from now`)}`;
+  `will crash ${crashPointTexts[point](nth === 1 ? `its next ${on}` : `${on} number ${nth} from now`)}`;
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
   'before-persist': (which) => `at ${which}, before its answer is on disk`,

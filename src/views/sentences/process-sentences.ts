@@ -1,4 +1,6 @@
 /** Sentences about processes, faults and undelivered messages. */
+import type { PaceName } from '../../faults/pace.js';
+import { delayTexts, formatRatio } from '../faults/fault-grammar.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
@@ -60,8 +62,12 @@ export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node:
   return debug(`receives a message from ${from} twice`);
 }
 
-export function faultsSentence({ rules, groups }: FaultSettings, label: (node: NodeId) => string): string {
-  const others = rules.filter((rule) => !isCutRule(rule)).map((rule) => ruleText(rule, label));
+export function faultsSentence(
+  { rules, groups }: FaultSettings,
+  label: (node: NodeId) => string,
+  pace: PaceName = 'full',
+): string {
+  const others = rules.filter((rule) => !isCutRule(rule)).map((rule) => ruleText(rule, label, pace));
   const texts = [...others, cutLinksText(rules.filter(isCutRule), label), groupsText(groups, label)].filter(
     (text) => text !== '',
   );
@@ -90,7 +96,7 @@ function cutLinksText(cuts: readonly CutRule[], label: (node: NodeId) => string)
  * Returns a text such as "loses 20 % of prepare from p0 to a3 and delays them by 10 to 20 ms". The text is empty for a
  * rule without effect.
  */
-function ruleText(rule: FaultRule, label: (node: NodeId) => string): string {
+function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceName): string {
   const kinds = rule.types === null ? 'all messages' : rule.types.map(ruleTypeName).join(', ');
   const from = rule.from === null ? '' : ` from ${label(rule.from)}`;
   const to = rule.to === null ? '' : ` to ${label(rule.to)}`;
@@ -100,28 +106,25 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string): string {
     does.push(text);
     what = 'them';
   };
-  if (rule.lossRatio > 0) say(`loses ${formatPercent(rule.lossRatio)} of ${what}`);
-  if (rule.duplicateRatio > 0) say(`duplicates ${formatPercent(rule.duplicateRatio)} of ${what}`);
+  if (rule.lossRatio > 0) say(`loses ${formatRatio(rule.lossRatio)} of ${what}`);
+  if (rule.duplicateRatio > 0) say(`duplicates ${formatRatio(rule.duplicateRatio)} of ${what}`);
   if (rule.delayMaxMs > 0) {
     const { delayMinMs, delayMaxMs, isExponential } = rule;
-    const average = `${(delayMinMs + delayMaxMs) / 2} ms on average`;
-    const delay = isExponential === true ? average : `${delayRangeText(delayMinMs, delayMaxMs)} ms`;
-    say(`delays ${what} by ${delay} at full pace`);
+    const averageMs = (delayMinMs + delayMaxMs) / 2;
+    const [span, note] = isExponential
+      ? delayTexts(averageMs, averageMs, pace)
+      : delayTexts(delayMinMs, delayMaxMs, pace);
+    say(`delays ${what} by ${span}${isExponential ? ' on average' : ''}${note || ' at full pace'}`);
   }
-  if (rule.reorderRatio > 0) say(`delivers ${formatPercent(rule.reorderRatio)} of ${what} out of order`);
+  if (rule.reorderRatio > 0) say(`delivers ${formatRatio(rule.reorderRatio)} of ${what} out of order`);
   if (rule.burst !== null) say(lossBurstText(rule.burst, what));
   if (rule.isHeld) say(`holds ${what} until you release them`);
   return formatList(does);
 }
 
 const lossBurstText = ({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string =>
-  `loses ${formatPercent(lossRatio)} of ${what} during bursts ` +
-  `(chance per message: ${formatPercent(enterRatio)} to start a burst, ${formatPercent(leaveRatio)} to end it)`;
-
-const delayRangeText = (min: number, max: number): string => (min === max ? `${min}` : `${min} to ${max}`);
-
-/** Formats a ratio with at most one decimal, such as "20 %" or "0.5 %". */
-const formatPercent = (ratio: number): string => `${Math.round(ratio * 1000) / 10} %`;
+  `loses ${formatRatio(lossRatio)} of ${what} during bursts ` +
+  `(chance per message: ${formatRatio(enterRatio)} to start a burst, ${formatRatio(leaveRatio)} to end it)`;
 
 // The exit of a process: the node's resulting state, and a text for the screen.
 
