@@ -23,6 +23,8 @@ export type Candidate = {
   votesAtLastVote: number;
   /** Whether the leader's own proposal was already checked. */
   isProposalJudged: boolean;
+  /** Whether it was already reported as a second chosen value. Votes are counted again whenever a slot is applied. */
+  isConflictReported?: true;
 };
 
 export type SlotHistory = {
@@ -245,7 +247,8 @@ export class ChosenValues {
       history.chosen = candidate;
       this.onChosen(history);
       for (const other of history.candidates) this.#judgeHigherBallot(history, candidate, other);
-    } else if (chosen.digest !== candidate.digest) {
+    } else if (chosen.digest !== candidate.digest && candidate.isConflictReported !== true) {
+      candidate.isConflictReported = true;
       const words = `${this.#words(history, chosen.digest)} and ${this.#words(history, candidate.digest)}`;
       const text = `two values are chosen in slot ${slot}: ${words}`;
       const [first, second] = [this.quorumEvidence(history, chosen), this.quorumEvidence(history, candidate)];
