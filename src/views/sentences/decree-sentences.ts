@@ -219,7 +219,12 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     promises === undefined || promises.size === 0 ? '' : ` (${formatNodes(promises.keys(), context.label)})`;
   const quorum = `has a quorum of promises for ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
-  if (adoptedFrom === null) return `${quorum}: none reports a value, so it proposes its own, ${value}`;
+  if (adoptedFrom === null) {
+    // A broken version may ignore a reported value.
+    const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
+    if (reporter === undefined || !report) return `${quorum}: none reports a value, so it proposes its own, ${value}`;
+    return `${quorum}: proposes its own value, ${value}, although ${context.label(reporter)} reports ${report.value}`;
+  }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'which was accepted' : `which ${context.label(reporter)} had accepted`;
   return `${quorum}: must propose ${value}, ${who} in ${ballotText(adoptedFrom)}`;

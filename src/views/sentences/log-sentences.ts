@@ -205,7 +205,8 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}, so that the membership change takes effect`));
+    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect';
+    sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
     sentences.push(debug(`proposes slot ${decree} at ${ballot}: ${slotValueText(proposal.value, context)}`));
