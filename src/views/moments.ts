@@ -1,4 +1,5 @@
 /** Finds the event that the user describes: by a time, a slot, a ballot, or any words of the event log. */
+import { ballotFormatterOf, type ClusterLayout, decisionUnitOf } from '../paxos/configuration.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { diagramNamesOf, turningPointWords } from './diagram/row-text.js';
 import { TurningPointFold } from './diagram/turning-points.js';
@@ -6,6 +7,20 @@ import { createEventLog } from './sentences/event-log.js';
 
 /** Examples for error messages and help. */
 export const momentExamples = '2.0s, slot 7, 1.p2, event 92 or text from the event log';
+
+/** Returns examples that fit a run. The slot and the ballot are those of its first proposal, if it has one. */
+export function momentExamplesOf(records: Iterable<TraceRecord>): string {
+  const others = 'event 92 or text from the event log';
+  let configuration: ClusterLayout | null = null;
+  for (const record of records) {
+    if (record.kind === 'run') configuration = record.preset.configuration;
+    const first = record.kind === 'step' ? record.effects.find((effect) => effect.type === 'propose') : undefined;
+    if (first === undefined || configuration === null) continue;
+    const slot = decisionUnitOf(configuration) === 'slot' ? `slot ${first.decree}, ` : '';
+    return `2.0s, ${slot}${ballotFormatterOf(configuration)(first.proposal.ballot)}, ${others}`;
+  }
+  return `2.0s, ${others}`;
+}
 
 /**
  * Returns the number of the event that `moment` describes (from 1), or null.

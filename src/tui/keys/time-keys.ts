@@ -1,7 +1,7 @@
 /** Keys and commands that go to another event, or control the clock of a simulation. */
 import { requestRejected } from '../../schema/session.js';
 import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
-import { findMoment, momentExamples } from '../../views/moments.js';
+import { findMoment, momentExamplesOf } from '../../views/moments.js';
 import type { RunFacts } from '../facts.js';
 import type { Direction } from '../panes/list-window.js';
 import {
@@ -315,7 +315,8 @@ const searchedEventsMax = 200_000;
  */
 function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedCommand {
   const { events } = facts;
-  if (text === '') return requestRejected(`Where to? Write ${momentExamples}.`);
+  const examples = (): string => momentExamplesOf(events.recordsUntil(Math.min(events.total, searchedEventsMax)));
+  if (text === '') return requestRejected(`Where to? Write ${examples()}.`);
   if (/^\d+(?:\.\d+)? ?m?s$/.test(text)) return parseTime(text.replace(' ', ''), facts);
   if (/^event \d+$/.test(text)) return parseEvent(text.slice('event '.length), facts);
   if (events.total - events.discarded > searchedEventsMax) {
@@ -329,7 +330,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
   const found = find((atEvent ?? 0) - events.discarded) ?? find(0);
   if (found === null)
-    return requestRejected(`Nothing in this run matches "${text}". Try something like ${momentExamples}.`);
+    return requestRejected(`Nothing in this run matches "${text}". Try something like ${examples()}.`);
   return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
 }
 
