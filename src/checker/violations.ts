@@ -12,11 +12,12 @@ import { getOrAdd } from '../paxos/update.js';
 export type EvidenceRecord = Omit<Evidence, 'text'>;
 
 /** Maximum number of violations that are kept. The first one of each property is always kept, and all are counted. */
-const violationsMax = 20;
+const defaultViolationsMax = 20;
 const unknownReasonsMax = 20;
 
 export class Violations {
-  readonly violations: Violation[] = [];
+  /** A new violation replaces this array, so that verdicts can share it. */
+  violations: readonly Violation[] = [];
   violationCount = 0;
   /** Sentences about what the run could not test, as in `Verdict`. */
   limits: readonly string[] = [];
@@ -33,7 +34,10 @@ export class Violations {
   /** The properties that can be violated; null means all. */
   #checked: ReadonlySet<PropertyName> | null = null;
 
-  constructor(private readonly configuration: ClusterLayout) {
+  constructor(
+    private readonly configuration: ClusterLayout,
+    private readonly violationsMax = defaultViolationsMax,
+  ) {
     this.ballotText = ballotFormatterOf(configuration);
     this.acceptors = new Set(configuration.acceptors);
     this.quorum = singleDecreeQuorums(configuration);
@@ -64,9 +68,10 @@ export class Violations {
     if (this.#checked?.has(property) === false) return;
     this.violationCount++;
     const isKept =
-      this.violations.length < violationsMax || this.violations.every((each) => each.property !== property);
-    if (isKept)
-      this.violations.push({ property, text: text + this.#paperLabel(property), evidence: [first, second, ...more] });
+      this.violations.length < this.violationsMax || this.violations.every((each) => each.property !== property);
+    if (!isKept) return;
+    const evidence = [first, second, ...more] as const;
+    this.violations = [...this.violations, { property, text: text + this.#paperLabel(property), evidence }];
   }
 
   /**

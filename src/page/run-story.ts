@@ -51,6 +51,7 @@ const feedOptions = {
   logLinesMax: everything,
   messagesMax: everything,
   turningPointsMax: everything,
+  violationsMax: 20,
   hasPastLists: false,
 };
 

@@ -1,5 +1,5 @@
 /** Processes the records of a session in short slices, so that keys are handled between two slices. */
-import { createJudge } from '../checker/judge.js';
+import { createJudge, type Judge } from '../checker/judge.js';
 import type { Verdict } from '../checker/verdict.js';
 import type { StoredRecords, Session } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -15,6 +15,7 @@ const eventLogLinesMax = 10_000;
 const messagesMax = 4_000;
 const slotsMax = 4_000;
 const turningPointsMax = 4_000;
+const violationsMax = 200;
 /** Maximum time of a slice. After each slice, keys are handled and the screen is drawn. */
 const foldTimeSliceMs = 8;
 const recordsPerClockCheck = 50;
@@ -29,10 +30,11 @@ export type FeedOptions = TimelineOptions & {
    * slowly.
    */
   readonly isCompleteWhenQuiet: boolean;
-  /** Number of log lines, messages and turning points that are kept. */
+  /** Number of log lines, messages, turning points and violations that are kept. */
   readonly logLinesMax?: number;
   readonly messagesMax?: number;
   readonly turningPointsMax?: number;
+  readonly violationsMax?: number;
 };
 
 const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpointSpacing: 2_000 };
@@ -66,7 +68,7 @@ export class RecordFeed {
   readonly turns: TurningPoints;
   readonly slots: UpdatableSlotsView = createSlotsView(slotsMax);
   readonly traffic: UpdatableTrafficView = createTrafficView();
-  readonly judge = createJudge();
+  readonly judge: Judge;
   readonly timeline: Timeline;
   readonly #reorder = new ReorderBuffer();
   /** For each record that waits to be sorted, its position in the session. */
@@ -91,6 +93,7 @@ export class RecordFeed {
     this.messages = createMessagesView(options.messagesMax ?? messagesMax);
     this.eventLog = createEventLog(options.logLinesMax ?? eventLogLinesMax);
     this.turns = new TurningPointFold(options.turningPointsMax ?? turningPointsMax);
+    this.judge = createJudge(true, options.violationsMax ?? violationsMax);
     this.timeline = new Timeline(this, options);
   }
 

@@ -10,6 +10,7 @@ import type { StepRecord, TraceRecord } from '../schema/trace.js';
 import type { EventLog, EventLogLine } from '../views/sentences/event-log.js';
 import type { TurningPoints } from '../views/diagram/turning-points.js';
 import type { MessagesView, MessageView } from '../views/messages.js';
+import { decreeNamedBy, isProposalOnRequest, nodesNamedIn, onlyDecreeOf, quorumReplyTest } from './evidence.js';
 import { Milestones, DecreeIndex } from './event-index.js';
 import type { ClusterView } from '../views/node-view.js';
 import type { SlotsView } from '../views/slots.js';
@@ -44,7 +45,16 @@ export type PastMoment = {
   readonly traffic: TrafficView;
 };
 
-export type EvidenceEvents = { readonly proof: readonly number[]; readonly senders: readonly number[] };
+export type EvidenceEvents = {
+  readonly proof: readonly number[];
+  /** For each event of `proof`, the sentence about what it shows. */
+  readonly texts: readonly string[];
+  readonly senders: readonly number[];
+  /** The nodes that act in these events, and the nodes that the evidence names. */
+  readonly nodes: readonly NodeId[];
+  /** The decree or slot of the violation; null if it is not about one. */
+  readonly decree: Decree | null;
+};
 
 export type TimelineOptions = {
   /** Number of records that are kept. The user can go back to any of these events. */
@@ -220,25 +230,47 @@ export class Timeline {
    * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`).
    * - If a proof event receives a message, `senders` has the event that sent this message.
    * - If a proof event gives a client its result, `senders` also has the event of the client's request.
+   * - If the evidence names a quorum, `senders` also has the votes or promises of its members.
    *
    * Events that the timeline has dropped are left out.
    */
-  eventsOfEvidence({ evidence }: Violation): EvidenceEvents {
+  eventsOfEvidence(violation: Violation): EvidenceEvents {
     const proof: number[] = [];
+    const texts: string[] = [];
     const senders: number[] = [];
-    for (const { node, incarnation, sequence, atMs } of evidence) {
+    const nodes: NodeId[] = [];
+    let decree = decreeNamedBy(violation);
+    for (const { node, incarnation, sequence, atMs, text } of violation.evidence) {
       const event = this.#eventOfRecord({ node, incarnation, sequence }, this.eventAtTime(atMs));
       const record = event === null ? null : this.#records.recordAt(event);
       if (event === null || record === null) continue;
       proof.push(event);
-      if (record.kind !== 'step' || record.cause === null) continue;
+      texts.push(text);
+      const named = nodesNamedIn(text, this.#folds.blockedReason.view);
+      nodes.push(...named);
+      if (record.kind !== 'step') continue;
+      decree ??= onlyDecreeOf(record);
+      if (decree !== null) senders.push(...this.#quorumEvents(quorumReplyTest(record, decree), named, event));
+      if (record.cause === null || isProposalOnRequest(record)) continue;
       const { from, incarnation: ofSender, step } = record.cause;
       const sent = this.#eventOfRecord({ node: from, incarnation: ofSender, sequence: step }, event);
       if (sent !== null) senders.push(sent);
       const asked = this.#requestEvent(record, event);
       if (asked !== null) senders.push(asked);
     }
-    return { proof, senders };
+    nodes.push(...[...proof, ...senders].flatMap((event) => this.#records.recordAt(event)?.node ?? []));
+    return { proof, texts, senders, nodes: [...new Set(nodes)], decree };
+  }
+
+  /** Returns for each of the nodes the first event up to `last` in which it sent the reply. */
+  #quorumEvents(isReply: ((record: StepRecord) => boolean) | null, nodes: readonly NodeId[], last: number): number[] {
+    if (isReply === null || nodes.length === 0) return [];
+    const events = new Map<NodeId, number>();
+    for (let event = last; event > Math.max(this.discarded, last - lookBackEventCount); event--) {
+      const record = this.#records.recordAt(event);
+      if (record?.kind === 'step' && nodes.includes(record.node) && isReply(record)) events.set(record.node, event);
+    }
+    return [...events.values()];
   }
 
   /**

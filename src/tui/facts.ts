@@ -2,9 +2,9 @@
  * `RunFacts`: the data about the run on the screen, for keys and panels. Other modules compute these data, and no code
  * in this file changes them.
  */
-import type { NodeId, Proposal } from '../paxos/ballot.js';
+import type { Decree, NodeId, Proposal } from '../paxos/ballot.js';
 import type { PaceName } from '../faults/pace.js';
-import type { Verdict } from '../checker/verdict.js';
+import type { Verdict, Violation } from '../checker/verdict.js';
 import type { PlayState } from '../schema/playground.js';
 import type { HeldMessageCopy } from '../views/message-index.js';
 import type { DiagramRow } from '../views/diagram/rows.js';
@@ -13,6 +13,7 @@ import type { MessageView } from '../views/messages.js';
 import { type ClusterView, isAlive, type NodeView } from '../views/node-view.js';
 import type { SlotsView } from '../views/slots.js';
 import type { TrafficView } from '../views/traffic.js';
+import { decreeNamedBy } from '../timeline/evidence.js';
 import type { RecordFeed } from '../timeline/feed.js';
 import type { Timeline } from '../timeline/timeline.js';
 import type { DecisionReasons } from '../timeline/why-decided.js';
@@ -128,6 +129,10 @@ export function ownedProcessCount(facts: RunFacts): number {
 export function nodeLabelIn(facts: RunFacts, id: NodeId): string {
   return facts.cluster.nodes.get(id)?.label ?? `n${id}`;
 }
+
+/** The decree or slot that a violation is about; null if there is none. */
+export const decreeOfViolation = (violation: Violation, { events }: RunFacts): Decree | null =>
+  decreeNamedBy(violation) ?? events.eventsOfEvidence(violation).decree;
 
 /** Finds a node by its label ("a4") or its id ("4"). */
 export function nodeNamed(facts: RunFacts, name: string): NodeView | null {

@@ -91,7 +91,13 @@ type Overlay =
   | { readonly type: 'ways'; readonly offset: number }
   /** The page about one slot of the replicated log. */
   | { readonly type: 'slot'; readonly slot: Slot; readonly offset: number }
-  | { readonly type: 'certificate'; readonly decree: Decree | null; readonly offset: number };
+  | {
+      readonly type: 'certificate';
+      readonly decree: Decree | null;
+      readonly offset: number;
+      /** Whether events after the one on the screen count, too. They do for a violation. */
+      readonly isOfWholeRun?: boolean;
+    };
 
 export type ListSettings = {
   readonly follow: boolean;

@@ -15,6 +15,7 @@ import {
   type DiagramLine,
   columnNamesLine,
   diagramRowLines,
+  evidenceRowLines,
   plainDiagramLine,
   type DiagramView,
   waitingLines,
@@ -34,6 +35,7 @@ import {
   titleRow,
 } from '../panes/list-pane.js';
 import { isDiagramFocused, type State } from '../state.js';
+import { shownEvidence } from '../tour/tour.js';
 import { alignLeft, truncate, padStyled, wrapText } from '../terminal/width.js';
 
 type DiagramPaneOptions = PaneOptions & {
@@ -65,19 +67,20 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const room = diagramPageRows(rows, chosen !== null);
   const page = window.page(room);
   const layout = configuration === undefined ? null : cachedDiagramLayout(state, facts, view, configuration, width);
-  // The playground has no running clock, so it gets no lines about waiting nodes.
-  const newest = window.follows && state.screen !== 'play' ? page.items.at(-1) : undefined;
+  const evidence = shownEvidence(state);
+  // The playground has no running clock, so it gets no lines about waiting nodes. Nor does the evidence of a violation.
+  const newest = window.follows && state.screen !== 'play' && evidence === undefined ? page.items.at(-1) : undefined;
   const waiting = layout === null || newest === undefined ? [] : waitingLines(newest, layout, facts);
   const drawnRows =
     layout === null
       ? []
       : window.paint(page, Math.max(1, room - waiting.length), (row) => {
-          const proof = state.evidence?.steps[state.evidence.index]?.evidence?.proof ?? [];
-          if (chosen === null && proof.some((event) => coversEvent(row, event)))
-            return diagramRowLines(row, layout).map((line) => bad(inverse(alignLeft(plainDiagramLine(line), width))));
+          const lines = rowLines(row, layout, state);
+          if (chosen === null && evidence?.proof.some((event) => coversEvent(row, event)) === true)
+            return lines.map((line) => bad(inverse(alignLeft(plainDiagramLine(line), width))));
           const isMarked =
             chosen === null ? highlightedEvent !== null && coversEvent(row, highlightedEvent.event) : row === chosen;
-          return diagramRowLines(row, layout).map((line) => paintDiagramLine(line, row, width, isMarked));
+          return lines.map((line) => paintDiagramLine(line, row, width, isMarked));
         });
   const lines = [
     ...drawnRows,
@@ -94,7 +97,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
     olderItems: null,
   };
   const isPlayground = state.screen === 'play';
-  const hasHint = !isPlayground && window.follows && list.filter + list.search === '';
+  const hasHint = !isPlayground && evidence === undefined && window.follows && list.filter + list.search === '';
   const pane = listPaneRows({
     name: 'Diagram',
     isFocused: isDiagramFocused(state),
@@ -114,6 +117,11 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   return padRows([...pane, ...details], rows, width);
 }
 
+function rowLines(row: DiagramRow, layout: DiagramLayout, state: State): readonly DiagramLine[] {
+  const evidence = shownEvidence(state);
+  return evidence === undefined ? diagramRowLines(row, layout) : evidenceRowLines(row, layout, evidence);
+}
+
 /** The visible page of the diagram as plain text, for the clipboard. */
 export function plainDiagramText(state: State, facts: RunFacts, view: DiagramView, rows: number): string {
   const configuration = facts.cluster.preset?.configuration;
@@ -122,21 +130,24 @@ export function plainDiagramText(state: State, facts: RunFacts, view: DiagramVie
   const { items, itemsBelow } = view.window.page(diagramPageRows(rows, view.window.chosen !== null));
   return [
     columnNamesLine(layout).trimEnd(),
-    ...[...items, ...itemsBelow].flatMap((row) => diagramRowLines(row, layout).map(plainDiagramLine)),
+    ...[...items, ...itemsBelow].flatMap((row) => rowLines(row, layout, state).map(plainDiagramLine)),
   ].join('\n');
 }
 
 /** Returns the layout for these nodes and settings. The layout is cached until a node or setting changes. */
 function cachedDiagramLayout(
-  { eventLog, diagram, screen }: State,
+  state: State,
   { cluster }: RunFacts,
   view: DiagramView,
   configuration: ClusterLayout,
   width: number,
 ): DiagramLayout {
-  const shown = tableOrder(cluster.nodes.values()).map(({ node }) => node);
+  const { eventLog, diagram, screen } = state;
+  const ofEvidence = shownEvidence(state)?.nodes;
+  const shown = ofEvidence ?? tableOrder(cluster.nodes.values()).map(({ node }) => node);
   const key = [
     shown.length,
+    ofEvidence,
     diagram.showsAllColumns,
     screen,
     width,
@@ -150,7 +161,7 @@ function cachedDiagramLayout(
     configuration,
     otherNodes: shown,
     shownNodes: new Set(shown),
-    showsAllColumns: diagram.showsAllColumns || screen === 'play',
+    showsAllColumns: diagram.showsAllColumns || screen === 'play' || ofEvidence !== undefined,
     diagramNames: view.diagramNamesFor(configuration),
     width,
     showTimes: eventLog.showTimes && screen !== 'play', // The playground has no running clock.

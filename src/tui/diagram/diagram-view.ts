@@ -21,6 +21,8 @@ import {
 import { type Direction, ListWindow } from '../panes/list-window.js';
 import type { RunFacts } from '../facts.js';
 import type { State } from '../state.js';
+import { shownEvidence } from '../tour/tour.js';
+import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/waits.js';
 import { formatSeconds } from '../../views/words.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -118,7 +120,7 @@ export class DiagramView {
     const holds = rowFilterOf(filter, diagramNames);
     // The playground's setup commands have no sentence, so they get no row.
     const isPlayground = state.screen === 'play';
-    const evidence = state.evidence?.steps[state.evidence.index]?.evidence;
+    const evidence = shownEvidence(state);
     const key = `${level} ${onlySelectedNode ? selected : ''} ${filter} ${state.evidence?.index}`;
     const matches = (row: DiagramRow): boolean => {
       if (evidence !== undefined)
@@ -263,6 +265,24 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
     },
     ...rest.map((text) => ({ time: blank, lifelines: below, actorText: '', text, isSeparator: false })),
   ];
+}
+
+/**
+ * Formats a row of a violation's evidence, without the nodes that have no part in it. Below a row that proves the
+ * violation, a marked line says what it proves.
+ */
+export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
+  const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
+  // A row without lines takes its sentence from its messages, so it keeps all receivers.
+  const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
+  const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
+  const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
+  const room = Math.max(1, layout.width - time.length - lifelines.length - 3);
+  const marks = evidence.texts
+    .filter((_, index) => coversEvent(row, evidence.proof[index] ?? 0))
+    .flatMap((text) => wrapText(text, room))
+    .map((text) => ({ time, lifelines, actorText: '', text: `!! ${text}`, isSeparator: false }));
+  return [...diagramRowLines({ ...row, nodes: row.nodes.filter(isShown), messages }, layout), ...marks];
 }
 
 /**

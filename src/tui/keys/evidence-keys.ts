@@ -1,7 +1,8 @@
 /** Keys that explain: why a value was decided, what proves a violation, and the steps of a lecture. */
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
+import type { Violation } from '../../checker/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
-import { nodeOf, type RunFacts } from '../facts.js';
+import { decreeOfViolation, nodeOf, type RunFacts } from '../facts.js';
 import type { Direction } from '../panes/list-window.js';
 import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../protocols.js';
@@ -63,8 +64,11 @@ export const violationKey: KeySection = {
       hint: 'evidence',
       label: 'show the violated property and its evidence; press again for the next violation',
       effect: showNextViolation,
-      whyUnavailable: (_state, { verdict, playState }) => {
-        if (verdict.violationCount === 0) return 'No property was violated.';
+      whyUnavailable: (_state, { verdict, playState, viewedEvent }) => {
+        if (verdict.violationCount === 0)
+          return viewedEvent?.isPast === true
+            ? 'No violation was found up to this event.'
+            : 'No property was violated.';
         const isHidden = playState !== null && playState.verdict.state !== 'violated';
         return isHidden ? 'The friends are breaking a rule of Paxos, but no harm has been done yet.' : null;
       },
@@ -79,8 +83,8 @@ function showNextViolation(state: State, { verdict }: RunFacts): Transition {
 }
 
 /**
- * Checks whether there is a decision to explain. For this, a decided node or slot must be selected, or the open page
- * must show a violation with two decided values.
+ * Checks whether there is a decision to explain. For this, a decided node or slot must be selected, or the screen
+ * must show a violation in one slot or decree.
  */
 const mayExplainDecision: Permission = (state, facts) => {
   const { unavailableReasons, openDecree } = protocolScreenOf(facts);
@@ -89,7 +93,11 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (isOfSlots && (facts.cluster.preset?.trace ?? 'steps') !== 'steps') {
     return "Cannot explain decisions: this run does not record the nodes' steps. Start it with --set trace=steps.";
   }
-  if (state.overlay?.type === 'violation') return null;
+  const violation = violationToExplain(state, facts);
+  if (violation !== undefined) {
+    const unit = protocolScreenOf(facts).decisionUnit;
+    return decreeOfViolation(violation, facts) === null ? `This violation is not about one ${unit}.` : null;
+  }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
   if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts), state, facts);
   if (ofRow !== null) return null;
@@ -118,16 +126,21 @@ export const certificateKey: KeySection = {
 };
 
 export function showCertificate(state: State, facts: RunFacts): Transition {
-  const decree = decreeToExplain(state, facts);
-  return transitionTo({ ...state, overlay: { type: 'certificate', decree, offset: 0 } });
+  const violation = violationToExplain(state, facts);
+  const isOfWholeRun = violation !== undefined;
+  const decree = isOfWholeRun ? decreeOfViolation(violation, facts) : decreeToExplain(state, facts);
+  const overlay = { type: 'certificate', decree, offset: 0, ...(isOfWholeRun ? { isOfWholeRun } : {}) } as const;
+  return transitionTo({ ...state, overlay });
 }
 
-/**
- * Returns the decree that a certificate should explain. On the page of a violation, returns null, which stands for the
- * decree with two decided values.
- */
+/** Returns the violation whose page or evidence is open, if any. */
+function violationToExplain({ overlay, evidence }: State, { verdict }: RunFacts): Violation | undefined {
+  const index = overlay?.type === 'violation' ? overlay.index : evidence?.index;
+  return index === undefined ? undefined : verdict.violations[index];
+}
+
+/** Returns the decree of the selected row, slot or node. */
 function decreeToExplain(state: State, facts: RunFacts): Decree | null {
-  if (state.overlay?.type === 'violation') return null;
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
   if (ofRow !== null) return ofRow;
   const open = protocolScreenOf(facts).openDecree(facts);

@@ -9,7 +9,7 @@ import { formatSeconds, formatThousands, formatList } from '../../views/words.js
 import type { Evidence } from '../../checker/verdict.js';
 import { paces } from '../../faults/pace.js';
 import { faultsInForce, affectsNode, faultSentence } from '../faults/faults-in-force.js';
-import { type RunFacts, nodeLabelIn, nodeOf, nodesOf, type BranchOutcome } from '../facts.js';
+import { type RunFacts, decreeOfViolation, nodeLabelIn, nodeOf, nodesOf, type BranchOutcome } from '../facts.js';
 import { headerSentence } from '../frame/header.js';
 import { protocolScreenOf } from '../protocols.js';
 import { type Page, pageRow, type PageRow, type State } from '../state.js';
@@ -124,7 +124,7 @@ function violationPage(facts: RunFacts, index: number): Page {
   const violation = violations[Math.min(index, violations.length - 1)];
   if (violation === undefined) return { title: 'No property was violated', rows: [] };
   return {
-    title: `Violated: ${violation.property} (${Math.min(index, violations.length - 1) + 1} of ${violationCount})`,
+    title: `Violated: ${violation.property} (${Math.min(index, violations.length - 1) + 1} of ${violations.length})`,
     rows: [
       pageRow('what', violation.text),
       pageRow('', ''),
@@ -134,8 +134,12 @@ function violationPage(facts: RunFacts, index: number): Page {
         pageRow('', ''),
       ]),
       pageRow('moment', 'press Enter to see these events in the diagram'),
-      ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null
+      ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
+      decreeOfViolation(violation, facts) !== null
         ? [pageRow('decided', 'press y to see how the value was decided, or to compare the two values')]
+        : []),
+      ...(violationCount > violations.length
+        ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more, which are only counted`)]
         : []),
     ],
   };
@@ -376,7 +380,7 @@ const missingRecordsTexts = {
   unread: 'This run is too long to search here. Run "paxos-tui why FILE" on its recording.',
 } as const;
 
-function certificatePage({ columns }: State, facts: RunFacts, offset: number): CertificatePage {
+function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: number): CertificatePage {
   const { decisionReasons, viewedEvent } = facts;
   const certificates = decisionReasons?.certificates ?? [];
   const { preset } = facts.cluster;
@@ -388,7 +392,8 @@ function certificatePage({ columns }: State, facts: RunFacts, offset: number): C
   const values = formatList(certificates.map((certificate) => decidedText(certificate, preset.configuration)));
   const isKnown = certificates.some(({ knowers }) => knowers.length > 0);
   const verb = certificates.length === 1 ? 'was' : 'were both';
-  const then = viewedEvent === null ? '' : `, as of event ${viewedEvent.event}`;
+  const isOfWholeRun = overlay?.type === 'certificate' && overlay.isOfWholeRun === true;
+  const then = viewedEvent === null || isOfWholeRun ? '' : `, as of event ${viewedEvent.event}`;
   const blocks = certificates.map((certificate) => certificateLines(certificate, preset.configuration));
   const gap =
     decisionReasons.missingRecordsReason === null

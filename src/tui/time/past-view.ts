@@ -83,6 +83,10 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
+      // Violations are numbered over the whole run, also while the screen shows the moment of one of them.
+      ...(state.evidence !== null || state.overlay?.type === 'violation'
+        ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
+        : {}),
       viewedEvent,
       decisionReasons,
       chosenProposal: chosenProposalIn(moment.turns.turningPoints, moment.cluster),
@@ -124,10 +128,11 @@ export class PastView {
       this.#why = null;
       return null;
     }
-    const key = `${atEvent} ${overlay.decree}`;
+    const until = overlay.isOfWholeRun === true ? null : atEvent;
+    const key = `${until} ${overlay.decree}`;
     const { timeline } = this.#feed;
     if (this.#why?.key !== key) {
-      this.#why = { key, why: whyDecided(timeline, atEvent ?? timeline.total, overlay.decree) };
+      this.#why = { key, why: whyDecided(timeline, until ?? timeline.total, overlay.decree) };
     }
     return this.#why.why;
   }

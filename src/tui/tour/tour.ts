@@ -200,12 +200,13 @@ export function stepGuide(state: State, direction: Direction): Transition {
 export function showEvidence(before: State, { verdict, events }: RunFacts, index: number): State {
   const { violations } = verdict;
   if (violations.length === 0) return before;
-  const steps = violations.map((violation): GuideStep => {
-    const evidence = events.eventsOfEvidence(violation);
-    const { property, text } = violation;
-    return { text: `${property}: ${text}.`, event: Math.max(...evidence.proof, events.first), evidence };
-  });
   const shown = (index + violations.length) % violations.length;
+  const steps = violations.map((violation, place): GuideStep => {
+    const text = `${violation.property}: ${violation.text}.`;
+    if (place !== shown) return { text, event: null };
+    const evidence = events.eventsOfEvidence(violation);
+    return { text, event: Math.max(...evidence.proof, events.first), evidence };
+  });
   const evidence: Guide = { title: 'VIOLATED', steps, index: shown, isLecture: false };
   return withScreenSize(
     {
@@ -221,6 +222,9 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
     before.rows + before.tourRows,
   );
 }
+
+/** The events of the violation that the diagram shows; undefined if it shows no evidence. */
+export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
 
 export function leaveEvidence(before: State): State {
   const state: State = { ...before, evidence: null, focus: 'nodes', diagram: { ...before.diagram, isShown: false } };

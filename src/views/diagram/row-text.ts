@@ -340,7 +340,7 @@ export function decreeRangeOf(message: Message): { readonly first: number; reado
   }
 }
 
-function ballotsInMessage(message: Message): readonly Ballot[] {
+export function ballotsInMessage(message: Message): readonly Ballot[] {
   const own = 'ballot' in message ? [message.ballot] : 'proposal' in message ? [message.proposal.ballot] : [];
   return 'promised' in message && message.promised !== null ? [...own, message.promised] : own;
 }

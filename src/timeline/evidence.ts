@@ -1,0 +1,52 @@
+/** Finds what the evidence of a violation is about: its decree, its nodes, and the replies of its quorums. */
+import type { Violation } from '../checker/verdict.js';
+import { type Decree, decreeNumber, isSameBallot, type NodeId } from '../paxos/ballot.js';
+import type { Message } from '../paxos/message.js';
+import type { StepRecord } from '../schema/trace.js';
+import { ballotsInMessage, decreeRangeOf } from '../views/diagram/row-text.js';
+import type { ClusterView } from '../views/node-view.js';
+
+/** Returns the first slot or decree that the sentences of a violation name, or null. */
+export function decreeNamedBy({ text, evidence }: Violation): Decree | null {
+  const [, digits] = /\b(?:slot|decree) (\d+)/.exec([text, ...evidence.map((each) => each.text)].join('\n')) ?? [];
+  return digits === undefined ? null : decreeNumber(Number(digits));
+}
+
+/** Returns the decree of the message that a step received. Returns null unless it is about exactly one. */
+export function onlyDecreeOf({ input }: StepRecord): Decree | null {
+  const range = input.type === 'message' ? decreeRangeOf(input.message) : null;
+  return range?.count === 1 ? decreeNumber(range.first) : null;
+}
+
+/** Returns the nodes whose labels occur in a sentence. A ballot such as "2.p1" does not name its node. */
+export function nodesNamedIn(text: string, { nodes }: ClusterView): readonly NodeId[] {
+  const words = new Set(text.split(/[\s,:;()]+/));
+  return [...nodes.values()].filter(({ label }) => words.has(label)).map(({ node }) => node);
+}
+
+const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
+const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
+
+/** Whether a leader proposes because of a request. That request says nothing about whether the proposal is safe. */
+export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
+  input.type === 'message' &&
+  (input.message.type === 'submit' || input.message.type === 'client-request') &&
+  effects.some(({ type }) => type === 'propose');
+
+/**
+ * Returns a test for the steps that make up the quorum behind `step`. If `step` votes, these steps send a vote in the
+ * same ballot. If it proposes, they send a promise for its ballot. Returns null if `step` does neither.
+ */
+export function quorumReplyTest(step: StepRecord, decree: Decree): ((record: StepRecord) => boolean) | null {
+  const ballotsSent = ({ effects }: StepRecord, types: readonly Message['type'][]) =>
+    effects.flatMap((effect) => {
+      if (effect.type !== 'send' || !types.includes(effect.message.type)) return [];
+      const { first, count } = decreeRangeOf(effect.message) ?? { first: decree, count: 1 };
+      return first <= decree && decree < first + count ? ballotsInMessage(effect.message) : [];
+    });
+  const [voted] = ballotsSent(step, voteTypes);
+  const ballot = voted ?? step.effects.find((effect) => effect.type === 'propose')?.proposal.ballot;
+  if (ballot === undefined) return null;
+  const types = voted === undefined ? promiseTypes : voteTypes;
+  return (record) => ballotsSent(record, types).some((each) => isSameBallot(each, ballot));
+}

@@ -1,0 +1,89 @@
+/** The way from a verdict to its moment, with the facts that the store computes for each past event. */
+import { readFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { createMachine } from '../../src/paxos/machine.js';
+import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { endRecordOf } from '../../src/sim/scenario/verdict.js';
+import { Store } from '../../src/tui/store.js';
+import { momentExamplesOf } from '../../src/views/moments.js';
+import { feedOf, screenOf, stateAt } from './scene.js';
+
+function open(bug: string) {
+  const replay = replayScenario(readFileSync(`gallery/${bug}.txt`, 'utf8'), createMachine);
+  if (!replay.ok) expect.fail(replay.reason);
+  const feed = feedOf([...replay.trace, endRecordOf(replay.trace)]);
+  const store = new Store({ initialState: stateAt(160, 40), now: () => 0, runCommand: () => {}, paint: () => {} });
+  onTestFinished(() => store.close());
+  store.showRun(feed, { kind: 'recorded', mayControl: false, ownsProcesses: false, endReason: 'over' });
+  const press = (...names: readonly string[]): void => {
+    for (const name of names) store.handleKeyPresses([{ type: 'key', name, text: name.length === 1 ? name : null }]);
+  };
+  const screen = (): string =>
+    stripVTControlCharacters(screenOf(store.state, feed, store.facts, store.panes).join('\n'));
+  return { feed, store, press, screen, violations: store.facts.verdict.violations };
+}
+
+const bugs = ['proposes-own-value', 'proposes-over-reports'];
+
+test.each(bugs)('n and N walk through all violations of %s, with one count', (bug) => {
+  const { store, press, violations } = open(bug);
+  expect(violations.length).toBeGreaterThan(1);
+  press('v', 'enter');
+  for (const [index, { text }] of violations.entries()) {
+    expect(store.state.evidence).toMatchObject({ index, steps: { length: violations.length } });
+    expect(store.state.evidence?.steps[index]?.text).toContain(text);
+    expect(store.facts.verdict.violationCount).toBe(violations.length);
+    press('n');
+  }
+  press('N');
+  expect(store.state.evidence?.index).toBe(violations.length - 1);
+});
+
+test.each(bugs)('no violation of %s is listed twice', (bug) => {
+  const { violations } = open(bug);
+  expect(new Set(violations.map((each) => JSON.stringify(each))).size).toBe(violations.length);
+});
+
+test.each(bugs)('y shows both values of the violated decree of %s, on its page and in each evidence', (bug) => {
+  const { store, press, violations } = open(bug);
+  const explained = { decree: 0, certificates: { length: 2 } };
+  press('v', 'y');
+  expect(store.state.overlay).toMatchObject({ type: 'certificate', decree: 0 });
+  expect(store.facts.decisionReasons).toMatchObject(explained);
+  press('v', 'enter', ...Array<string>(violations.findIndex(({ property }) => property === 'safe-at')).fill('n'), 'y');
+  expect(store.facts.decisionReasons).toMatchObject(explained);
+});
+
+test.each(bugs)('the evidence of %s has every vote of both quorums, marks in its text, and no other node', (bug) => {
+  const { feed, store, press, screen, violations } = open(bug);
+  press('v', 'enter');
+  const { proof = [], senders = [], nodes = [] } = store.state.evidence?.steps[0]?.evidence ?? {};
+  const votes = [...feed.timeline.recordsUntil(feed.timeline.total)].filter(
+    (record, index) =>
+      [...proof, ...senders].includes(index + 1) &&
+      record.kind === 'step' &&
+      record.effects.some((effect) => effect.type === 'send' && effect.message.type.endsWith('accepted')),
+  );
+  expect(votes).toHaveLength(4);
+  const shown = screen();
+  for (const { text } of violations[0]?.evidence ?? []) expect(shown).toContain(`!! ${text}`);
+  expect(/^ +time (.*)$/m.exec(shown)?.[1]?.trim().split(/ +/)).toHaveLength(nodes.length);
+  expect(shown).not.toContain('○');
+});
+
+test('the sentence about a proposal does not deny a reported value', () => {
+  const texts = open('proposes-own-value').feed.eventLog.lines.map(({ text }) => text);
+  expect(texts).toContainEqual(expect.stringMatching(/proposes its own value, \S+, although \S+ reports /));
+});
+
+test('the examples of :goto come from the run', () => {
+  const { timeline } = open('proposes-over-reports').feed;
+  expect(momentExamplesOf(timeline.recordsUntil(timeline.total))).toMatch(/^2\.0s, slot 0, 1\.r\d, event/);
+  expect(momentExamplesOf([])).toBe('2.0s, event 92 or text from the event log');
+});
+
+test('the sentence about a no-op does not invent a membership change', () => {
+  const texts = open('proposes-over-reports').feed.eventLog.lines.map(({ text }) => text);
+  expect(texts).toContain('fills slot 1 with a no-op');
+});
