@@ -90,7 +90,7 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
 export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
-  return hasActed ? firedTimerTexts[timer] : 'keeps waiting';
+  return hasActed ? firedTimerTexts[timer] : 'has nothing to do when its timer fires';
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {

@@ -2,10 +2,10 @@
 import { type Ballot, formatBallot, type Proposal } from '../paxos/ballot.js';
 import { ballotFormatterOf, type Protocol } from '../paxos/configuration.js';
 import type { LearnedValuesView } from './learned.js';
-import { shortOperation } from './log-words.js';
 import {
   type ClusterView,
   isAlive,
+  type LogClientView,
   type LogClusterView,
   membershipStatusOf,
   type NodeView,
@@ -158,34 +158,38 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
+/** Longer than any row. The table cuts an answer to the room that it has. */
+const answerLengthMax = 400;
+
 /** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
 function clientProgressText({ client }: NodeView): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
-  const last = client.answeredOperations === 0 ? '' : `, last answer ${shortOperation(client.lastResult)}`;
+  // A load pads its values with dots. An ellipsis in their place would look as if the table had cut the answer.
+  const answer = client.lastResult.replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
   return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
 }
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
-/** Returns a text such as "120 -3": 120 are done and 3 are pending. The text must fit a cell of nine characters. */
-const doneAndPendingText = (done: number, open: number | string): string =>
-  open === 0 || open === '' ? `${done}` : `${done} -${open}`;
+/** Returns a text such as "1/2 done", or "1,204 done" for large numbers. A narrow cell then cuts only the word. */
+function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
+  if (invokedOperations === 0) return '';
+  return `${formatThousands(answeredOperations)}${invokedOperations < 1_000 ? `/${invokedOperations}` : ''} ${word}`;
+}
 
 /** Returns the text of a small cell: the number of executed slots or answered operations, and how many remain. */
 function logCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica } = node;
-  if (client !== null)
-    return client.invokedOperations === 0
-      ? ''
-      : doneAndPendingText(client.answeredOperations, client.invokedOperations - client.answeredOperations);
+  if (client !== null) return answeredShareText(client, 'done');
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
   // A member shows its slot numbers instead of its role: the leader already has a mark, and "member" says little.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
-  return doneAndPendingText(slot, lagging);
+  return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
 
 function learnedLinesText(node: NodeView, facts: ShownRun): string {
@@ -206,11 +210,8 @@ export function learnerLag(node: NodeView, facts: ShownRun): number {
 /** Returns the text of a small cell, for tables without room for columns. */
 function broadcastCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica, roles } = node;
-  if (client !== null)
-    return client.invokedOperations === 0
-      ? ''
-      : `${formatThousands(client.answeredOperations)}/${formatThousands(client.invokedOperations)}`;
-  if (roles.includes('learner')) return learnedLinesText(node, facts);
+  if (client !== null) return answeredShareText(client, 'acked');
+  if (roles.includes('learner')) return `${learnedLinesText(node, facts)} learned`;
   if (roles.includes('proposer')) return ballotText(node.ballot, facts);
   const slots = replica?.decidedBelow == null ? '' : ` ${formatThousands(replica.decidedBelow)}`;
   return `${ballotText(node.promisedBallot, facts)}${slots}`;

@@ -27,6 +27,8 @@ export type NodeView = {
   readonly roles: readonly Role[];
   /** Whether the node has received its role or a START message in this incarnation. */
   readonly hasAssignedRole: boolean;
+  /** The token of the ring election that the node has sent last in this incarnation, or null. */
+  readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
   readonly pid: number | null;

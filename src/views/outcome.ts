@@ -6,7 +6,7 @@ import type { TurningPoint } from './diagram/turning-points.js';
 import { ballotText, learnedViewOf, logViewOf, type ShownRun } from './node-cells.js';
 import { type ClusterView, isAlive, pendingConfigurations, currentConfiguration } from './node-view.js';
 import type { TrafficView } from './traffic.js';
-import { formatThousands } from './words.js';
+import { formatCount, formatThousands } from './words.js';
 import { nodeInGroup } from '../paxos/groups.js';
 
 /** A short text. `tone` says whether it is good or bad news. */
@@ -116,8 +116,9 @@ function courseChecksOutcome({ cluster }: ShownRun): Outcome {
   if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
   const failed = checks.filter(({ state }) => state === 'Failed');
   if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
-  const fine = checks.filter(({ state }) => state === 'OK').length;
-  return { text: `checks ${fine} of ${checks.length} OK`, tone: fine === checks.length ? 'good' : 'accent' };
+  const open = checks.filter(({ state }) => state === 'open').length;
+  if (open > 0) return { text: `${formatCount(open, 'check')} pending`, tone: 'accent' };
+  return { text: `checks ${checks.length} of ${checks.length} OK`, tone: 'good' };
 }
 
 function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {

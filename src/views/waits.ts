@@ -60,6 +60,11 @@ const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' ||
 /** Whether the timer is one of those that start an election or a search for a leader. */
 const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout' || type === 'acceptor-probe';
 
+const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.message.type === 'pre-vote';
+
+/** The words for an election timer that limits a running pre-vote. When it fires, the node starts another pre-vote. */
+export const preVoteWords = 'pre-vote';
+
 /**
  * Returns the words for a timer, or null if it is not worth showing. Some timers act only if an answer is missing.
  * Their first attempt is not shown, since the answer usually arrives in time.
@@ -67,7 +72,7 @@ const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
     case 'election-timeout':
-      return 'election in';
+      return effects.some(isPreVote) ? preVoteWords : 'election in';
     case 'election-silence':
       return timer.heard === 0 ? null : 'election in';
     case 'request-due':
@@ -146,10 +151,15 @@ function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView
 export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
-/** Returns a text such as "retries in 6 s", or "in 6 s" if the full text is too long. */
-export function waitText({ words, leftMs }: CurrentWait, lengthMax: number): string {
-  const whole = `${words} ${formatWaitTime(leftMs)}`;
-  return whole.length <= lengthMax ? whole : `in ${formatWaitTime(leftMs)}`;
+/**
+ * Returns a text such as "retries in 6 s". If that is too long, returns "retry 6s" or "wait 12s". The bare "in 6 s" is
+ * only for a node that has yet to ask, since a client's cell continues with "asks 55".
+ */
+export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
+  const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
+  const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
+  const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
+  return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 
 /** Groups the waiting nodes by the text of their next wait. The shortest wait comes first. */

@@ -29,6 +29,10 @@ export const formatSeconds = (ms: number): string => (ms / 1_000).toFixed(3);
 /** Formats a quantity with its noun, as in "1 record" or "3 records". */
 export const formatQuantity = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+/** Returns a text such as "1 slot" or "1,204 slots". */
+export const formatCount = (count: number, noun: string): string =>
+  `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
+
 /** Says why a leader does not propose a change of the members yet. */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;

@@ -96,7 +96,7 @@ describe('the terminal is as it was', () => {
       ...terminal
         .screen()
         .join('\n')
-        .matchAll(/ up +(\d+)/g),
+        .matchAll(/ (?:up|token \d+) +(\d+)/g),
     ].map(([, pid]) => Number(pid));
     expect(workers.length).toBeGreaterThan(0);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');

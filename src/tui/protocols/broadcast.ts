@@ -14,7 +14,7 @@ import {
 import { bytesOfText, textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { operationLengthMax } from '../../paxos/command.js';
 import { requestRejected } from '../../schema/session.js';
-import { formatThousands } from '../../views/words.js';
+import { formatCount, formatThousands } from '../../views/words.js';
 import { type NodeView, currentConfiguration, type ReplicaView } from '../../views/node-view.js';
 import { nodeLabelIn, type RunFacts } from '../facts.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow, type PageRow } from '../state.js';
@@ -153,7 +153,7 @@ function clientRows({
   lastOperation,
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
-    pageRow('submitted', `${formatThousands(invokedOperations)} values`),
+    pageRow('submitted', formatCount(invokedOperations, 'value')),
     pageRow('acknowledged', `${formatThousands(answeredOperations)} are decided, so every learner will print them`),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
@@ -164,7 +164,7 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
   const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
   const behind = Math.max(0, submitted - learned);
   return [
-    pageRow('learned', `${formatThousands(learned)} lines printed since it started`),
+    pageRow('learned', `${formatCount(learned, 'line')} printed since it started`),
     pageRow(
       'behind',
       behind === 0

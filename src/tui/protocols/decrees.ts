@@ -6,6 +6,7 @@ import { decreeOutcome } from '../../views/outcome.js';
 import { formatBallotIn, formatProposalIn, nodeTables, decreeCells } from '../../views/node-cells.js';
 import { requestRejected } from '../../schema/session.js';
 import { isAlive, type NodeView } from '../../views/node-view.js';
+import { currentWaits } from '../../views/waits.js';
 import { type RunFacts, nodesOf } from '../facts.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state.js';
 import { outcomeSegment, looks } from '../terminal/look.js';
@@ -32,7 +33,7 @@ const columns = columnsByScreen(
   [[  5,    5,    5,     5,     5], nameColumn],
   [[  0,   10,   10,    10,    10], textColumn('role', roleText, assignedRoleLook)],
   [[ 15,   15,   16,     0,     0], stateColumn(stateAndFaultText)],
-  [[  0,    0,    0,    16,    16], stateColumn(({ processState }) => processState)],
+  [[  0,    0,    0,    16,    16], stateColumn(stateText)],
   [[  0,    0,    0,     0,     8], pidColumn],
   [[  7,    7,    7,     7,     7], ballotColumn],
   [[  0,    0,    0,     0,    12], textColumn(...decreeCells.phase)],
@@ -51,7 +52,7 @@ export const decreesScreen: ProtocolScreen = {
   openDecree: ({ cluster }) => cluster.decree,
   columns,
   clientColumns: columns,
-  stateText: ({ processState }) => processState,
+  stateText,
   cellText: nodeTables.decrees.shortText,
   nodeRows,
   wipeWarning: () => lostVoteWarning,
@@ -96,13 +97,22 @@ function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
 }
 
+/** The state of the process. During the first ring election, a node that does not wait shows the token that it sent. */
+function stateText(node: NodeView, facts: RunFacts, width = 0): string {
+  const { processState, passedToken, hasAssignedRole } = node;
+  const isElecting = processState === 'up' && facts.cluster.leader === null && !hasAssignedRole;
+  if (!isElecting || passedToken === null || currentWaits(node, facts).length > 0) return processState;
+  const whole = `sent token ${passedToken}`;
+  return whole.length < width ? whole : `token ${passedToken}`;
+}
+
 /**
  * Returns the node's state, such as "up" or "crashed". If the node is alive, its most serious fault is appended. The
  * reason for an exit is not included, since the node's page shows it.
  */
-function stateAndFaultText(node: NodeView, facts: RunFacts): string {
+function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): string {
   const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;
-  return fault === undefined ? node.processState : `${node.processState} ${fault}`;
+  return fault === undefined ? stateText(node, facts, width) : `${node.processState} ${fault}`;
 }
 
 // The page of a node.

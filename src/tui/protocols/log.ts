@@ -17,8 +17,8 @@ import {
   type LogClusterView,
   currentConfiguration,
 } from '../../views/node-view.js';
-import { currentWaits, formatWaitTime } from '../../views/waits.js';
-import { formatThousands } from '../../views/words.js';
+import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../views/waits.js';
+import { formatCount, formatThousands } from '../../views/words.js';
 import { type RunFacts, nodeLabelIn } from '../facts.js';
 import { outcomeSegment, looks } from '../terminal/look.js';
 import {
@@ -33,6 +33,7 @@ import {
   promisedBallotColumn,
   numberColumn,
   faultsColumn,
+  worstFaultText,
 } from '../table/column.js';
 import {
   lostVoteWarning,
@@ -59,7 +60,9 @@ import type { FaultExample } from '../faults/faults-in-force.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(stateText);
-const stateAndFault = stateAndFaultColumn(stateText);
+const stateAndFault = stateAndFaultColumn((node, facts, width) =>
+  stateText(node, facts, worstFaultText(node, facts) === undefined ? width : 0),
+);
 
 // biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(
@@ -140,15 +143,25 @@ export const logScreen: ProtocolScreen = {
   },
 };
 
-/** The state of the replica while its process is up, else the state of the process. */
-function stateText(node: NodeView, facts: RunFacts): string {
+/**
+ * The state of the replica while its process is up, else the state of the process. A replica that is behind and has no
+ * leader is just "up", so that the table shows its election timer.
+ */
+function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
   if (processState !== 'up' || replica === null) return processState;
-  if (replica.nodesBlockingStart.length > 0) return 'waiting';
+  const awaited = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other));
+  if (awaited.length > 0) {
+    const texts = [`waits for ${awaited.join(', ')}`, `waits for ${awaited.length} more`];
+    return texts.find(({ length }) => length < width) ?? 'waiting';
+  }
   if (replica.state === 'scouting') return 'scouting';
-  if (replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0) return 'catching up';
-  return 'up';
+  const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
+  return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
+
+const electionWaits = (node: NodeView, facts: RunFacts): readonly CurrentWait[] =>
+  currentWaits(node, facts).filter(({ timer }) => timer.type === 'election-timeout');
 
 /** The digest of all operations that the replica has executed. */
 function historyDigestText({ replica }: NodeView): string {
@@ -188,7 +201,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
   const behind =
-    lag === 0 ? 'nothing' : `${formatThousands(lag)} slots${replica.isCatchingUp ? ', which it is fetching' : ''}`;
+    lag === 0 ? 'nothing' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which it is fetching' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),
@@ -218,11 +231,10 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
   const { invokedOperations, answeredOperations, lastOperation, lastResult, workload } = client;
   return [
     pageRow('workload', workload === null ? 'none: press p to send an operation' : workloadWords(workload)),
-    pageRow('asked for', `${formatThousands(invokedOperations)} operations`),
+    pageRow('asked for', formatCount(invokedOperations, 'operation')),
     pageRow(
       'answered',
-      `${formatThousands(answeredOperations)}, and ` +
-        `${formatThousands(invokedOperations - answeredOperations)} are pending`,
+      `${formatThousands(answeredOperations)}, with ${formatThousands(invokedOperations - answeredOperations)} pending`,
     ),
     ...(invokedOperations === 0 ? [] : [pageRow('last asked', lastOperation)]),
     ...(answeredOperations === 0 ? [] : [pageRow('last answer', lastResult)]),
@@ -239,11 +251,12 @@ function outcomeSegments(facts: RunFacts): readonly Segment[] {
   ];
 }
 
-/** Shows how soon the next election will begin. The text is empty while there is a leader. */
+/** Shows that an election runs, or how soon the next one will begin. The text is empty while there is a leader. */
 function electionSegment(facts: RunFacts): Segment {
-  const waits = [...facts.cluster.nodes.values()]
-    .flatMap((node) => currentWaits(node, facts))
-    .filter(({ timer }) => timer.type === 'election-timeout');
+  const nodes = [...facts.cluster.nodes.values()].filter((node) => electionWaits(node, facts).length > 0);
+  const waits = nodes.flatMap((node) => electionWaits(node, facts));
+  if (waits.some(({ words }) => words === preVoteWords) || nodes.some(({ replica }) => replica?.state === 'scouting'))
+    return { text: 'an election is under way', look: looks.warn };
   const leftMs = Math.min(...waits.map((wait) => wait.leftMs));
   return { text: waits.length === 0 ? '' : `an election within ${formatWaitTime(leftMs)}`, look: looks.warn };
 }

@@ -1,0 +1,44 @@
+/** Nodes that wait are seen waiting: for what, and for how long on the clock of the screen. */
+import { expect, test } from 'vitest';
+import { nodeId } from '../../src/paxos/ballot.js';
+import { stylePattern } from '../../src/tui/terminal/width.js';
+import { delayTexts } from '../../src/views/faults/fault-grammar.js';
+import { factsOf, feedAt, screenOf, stateAt } from './scene.js';
+
+async function textAt(preset: string, atMs: number, act: Parameters<typeof feedAt>[2] = [], columns = 80) {
+  const feed = await feedAt(preset, atMs, act);
+  const rows = screenOf(stateAt(columns, 24), feed, factsOf(feed, { elapsedMs: atMs }));
+  return rows.join('\n').replace(stylePattern, '');
+}
+
+test('replicas say for whom they wait at the start', async () => {
+  expect(await textAt('replicas', 300)).toMatch(/r0 +member +waits for r1, r2/);
+});
+
+test('followers of a dead leader show their election timer, and then the election', async () => {
+  const kill = [{ atMs: 11_000, request: { type: 'kill', node: nodeId(0) } }] as const;
+  const texts = [];
+  for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill));
+  const leaderless = texts.filter((text) => text.includes('nobody leads'));
+  for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
+  const seconds = leaderless.flatMap((text) => /an election within ([\d.]+) s/.exec(text)?.slice(1) ?? []).map(Number);
+  expect(seconds).toEqual([...seconds].sort((a, b) => b - a));
+  expect(leaderless.at(-1)).toContain('an election is under way');
+});
+
+test('the table shows the tokens of the ring election, and then the retries of clients', async () => {
+  expect(await textAt('run2', 900)).toMatch(/a3 +acceptor\? +sent token \d+[\s\S]*l6 +token \d+/);
+  expect(await textAt('run2', 3_000)).toMatch(/c11 +retry \ds asks 55/);
+});
+
+test('small cells name their figures', async () => {
+  const text = await textAt('multicast', 1_000);
+  expect(text).toMatch(/1 check pending[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
+  expect(await textAt('replicas', 300, [], 40)).toMatch(/c3 .* 0\/1 done/);
+});
+
+test('a delay is as long as the pace makes it', () => {
+  expect(delayTexts(300, 300, 'normal')).toEqual(['6 s', ' (300 ms at full pace)']);
+  expect(delayTexts(10, 20, 'fast')).toEqual(['40 to 80 ms', ' (10 to 20 ms at full pace)']);
+  expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);
+});
