@@ -95,7 +95,7 @@ export async function playRandomSchedule(
   // Most consensus bugs show up with just two requests. Additional requests would hide these bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
-    // The first requests come in a burst, and later ones about as fast as they are answered.
+    // The first requests come at about the same time. Later ones follow each other after random gaps.
     due = count < cluster.clients.length ? random.between(0, horizon) : due + random.between(0, horizon);
     planRequest(due);
   }
