@@ -3,7 +3,7 @@ import { Box, Text } from 'ink';
 import { useMemo } from 'react';
 import type { RunFacts } from '../facts.js';
 import { currentListPage, type State, type InputLine } from '../state.js';
-import { noticeSize, problemSize, questionSize, yesNoText } from './layout.js';
+import { footerRowsFor, hintSize, noticeSize, problemSize, questionSize, yesNoText } from './layout.js';
 import { Line, Paragraph } from './rows.js';
 import { inputForms } from '../keys/input-keys.js';
 import { availableBindings, displayedKeyName } from '../keys/keymap.js';
@@ -120,14 +120,14 @@ function InputLineAndHint({ state, facts, line }: InputProps) {
     : inputForms[line.purpose].prompt(state, facts);
   const hint = isPlaying ? playInputHint(line.purpose) : inputForms[line.purpose].hint(line.text, state, facts);
   return (
-    <Box flexDirection="column">
+    <Box flexDirection="column" height={footerRowsFor(state)}>
       <Box columnGap={1} paddingX={1}>
         <Text {...looks.bold}>{prompt}</Text>
         <TypedText line={line} columns={Math.max(1, columns - widthOf(prompt) - 3)} />
       </Box>
       <Box paddingLeft={1}>
         {line.problem === null ? (
-          <Line text={hint} {...looks.dim} />
+          <Paragraph text={hint} {...hintSize(state)} {...looks.dim} />
         ) : (
           <Paragraph text={line.problem} {...problemSize(state)} {...looks.bad} />
         )}

@@ -189,21 +189,27 @@ export function activeViewOf(state: State): ActiveView {
 
 export const yesNoText = ' y/N ';
 
-/** Returns `rowsMax`, or 1 on a screen with fewer than 20 rows. */
-const rowsMaxOn = ({ rows }: State, rowsMax: number): number => (rows < 20 ? 1 : rowsMax);
+/** The most rows that the footer may take. On the lowest screen, this leaves a header, one node and a small pane. */
+const footerRowsMax = ({ rows }: State): number => (rows < 20 ? 4 : 6);
 
 export const questionSize = (state: State) => ({
   columns: state.columns - yesNoText.length - 1,
-  rowsMax: rowsMaxOn(state, 3),
+  rowsMax: footerRowsMax(state),
 });
-export const noticeSize = (state: State) => ({ columns: state.columns - 1, rowsMax: rowsMaxOn(state, 3) });
-/** The room for an error message about the typed input: as many rows as it needs, up to four. */
-export const problemSize = (state: State) => ({ columns: state.columns - 1, rowsMax: rowsMaxOn(state, 4) });
+export const noticeSize = (state: State) => ({ columns: state.columns - 1, rowsMax: footerRowsMax(state) });
+/** The room for an error message about the typed input. */
+export const problemSize = (state: State) => ({ columns: state.columns - 1, rowsMax: footerRowsMax(state) - 1 });
+/** The room for the hint of the input line. Its rows are always reserved, so that typing does not move the screen. */
+export const hintSize = ({ columns }: State) => ({
+  columns: columns - 1,
+  rowsMax: columns < 60 ? 3 : columns < 140 ? 2 : 1,
+});
 
 /** Number of rows that the footer takes. The other parts of the screen share the remaining rows. */
 export function footerRowsFor(state: State): number {
   const { overlay, notice } = state;
   if (overlay?.type === 'question') return paragraphRows(overlay.text, questionSize(state)).length;
   if (overlay?.type !== 'input') return notice === null ? 1 : paragraphRows(notice.text, noticeSize(state)).length;
-  return 1 + (overlay.problem === null ? 1 : paragraphRows(overlay.problem, problemSize(state)).length);
+  const { problem } = overlay;
+  return 1 + (problem === null ? hintSize(state).rowsMax : paragraphRows(problem, problemSize(state)).length);
 }

@@ -7,7 +7,7 @@ import { memo } from 'react';
 import { printable } from '../../views/printable.js';
 import { titleRow } from '../panes/list-pane.js';
 import type { Glyphs, Look } from '../terminal/look.js';
-import { widthOf, wrapText } from '../terminal/width.js';
+import { truncate, widthOf, wrapText } from '../terminal/width.js';
 
 export function Rows({ rows }: { readonly rows: readonly string[] }) {
   return (
@@ -39,8 +39,15 @@ export function Paragraph({ text, columns, rowsMax, ...look }: Look & ParagraphS
 
 type ParagraphSize = { readonly columns: number; readonly rowsMax?: number | undefined };
 
-export const paragraphRows = (text: string, { columns, rowsMax }: ParagraphSize): readonly string[] =>
-  wrapText(text, columns).slice(0, rowsMax);
+/** Wraps text into at most `rowsMax` rows. An ellipsis marks a cut. */
+export function paragraphRows(text: string, { columns, rowsMax = Infinity }: ParagraphSize): readonly string[] {
+  const rows = wrapText(text, columns);
+  if (rows.length <= rowsMax) return rows;
+  const whole = printable(text);
+  const kept = rows.slice(0, rowsMax - 1);
+  const end = kept.reduce((from, row) => whole.indexOf(row, from) + row.length, 0);
+  return [...kept, truncate(whole.slice(end).trimStart(), columns)];
+}
 
 type TitleProps = {
   readonly name: string;
