@@ -38,12 +38,12 @@ const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 function keyTables(groups: readonly string[]): string {
   return groups
     .map((group) => {
-      const rows = new Set(
-        keyBindings
-          .filter(({ heading, label }) => heading === group && label !== null)
-          .map(({ keys, label }) => `| ${keys.map((key) => `\`${key}\``).join(' ')} | ${label} |`),
-      );
-      return `### ${group}\n\n| key | what it does |\n| --- | --- |\n${[...rows].join('\n')}`;
+      const bindings = keyBindings.filter(({ heading, label }) => heading === group && label !== null);
+      const rows = [...new Set(bindings.map(({ label }) => label))].map((meaning) => {
+        const keys = new Set(bindings.flatMap(({ keys, label }) => (label === meaning ? keys : [])));
+        return `| ${[...keys].map((key) => `\`${key}\``).join(' ')} | ${meaning} |`;
+      });
+      return `### ${group}\n\n| key | what it does |\n| --- | --- |\n${rows.join('\n')}`;
     })
     .join('\n\n');
 }

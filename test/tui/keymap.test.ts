@@ -104,6 +104,16 @@ describe('the help', () => {
     expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
   });
 
+  test('begins with the keys of the evidence or of a guide only while these are open', () => {
+    expect(helpLines('')[0]?.text).toBe('Diagram');
+    expect(helpLines('', 'run', ['evidence'])[0]?.text).toBe('Violations');
+    expect(helpLines('', 'run', ['guide'])[0]?.text).toBe('Lectures and steps');
+  });
+
+  test.each(['home', 'run', 'play'] as const)('lists Enter once among the keys of pages on the %s screen', (screen) => {
+    expect(helpLines('pages close', screen).filter(({ keys }) => keys === 'Enter')).toHaveLength(1);
+  });
+
   test('is searched by all words that are typed', () => {
     const found = helpLines('node kill').filter((line) => line.keys !== '');
     expect(found.map((line) => line.keys)).toContain('X');

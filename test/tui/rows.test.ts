@@ -161,6 +161,13 @@ describe('pages', () => {
     }
     expect(helpRows(1_000, 80, 23).join('\n')).toContain('unknown');
   });
+
+  test.each([40, 160])('the help cuts no key, term or command at %i columns', (columns) => {
+    const text = helpRows(0, columns, 1_000).join('\n');
+    expect(text).toContain('all learned');
+    expect(text).toContain('accept-respects-promise');
+    expect(text).not.toContain('…');
+  });
 });
 
 test('a sentence with control characters is wrapped without losing a letter', async () => {

@@ -14,7 +14,7 @@ import {
   screenColumnsMin,
   screenRowsMin,
 } from './layout.js';
-import { Help } from '../pages/help.js';
+import { Help, stepScopes } from '../pages/help.js';
 import { HomeScreen } from '../home/home.js';
 import { targetName } from '../home/menu.js';
 import { OpenList } from '../faults/fault-panel.js';
@@ -79,7 +79,11 @@ function Content({ rows, ...props }: Props & { readonly rows: number }) {
     case 'page':
       return page === null ? <Box height={rows} /> : <PageView page={page} {...size} />;
     case 'help':
-      return state.overlay?.type === 'help' && <Help {...state.overlay} screen={state.screen} {...size} />;
+      return (
+        state.overlay?.type === 'help' && (
+          <Help {...state.overlay} screen={state.screen} scopes={stepScopes(state)} {...size} />
+        )
+      );
   }
 }
 

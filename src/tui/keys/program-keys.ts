@@ -73,6 +73,9 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
 }
 
+const leaveKeyLabel =
+  'close the help or the page; if the page shows a log line or message, go to that event; ' +
+  'if it shows a violation, show the events that prove it';
 const closeKeyLabel = 'close the page, or clear search and filter; never quits';
 
 export const programKeys: readonly KeySection[] = [
@@ -112,20 +115,8 @@ export const programKeys: readonly KeySection[] = [
     scopes: ['pages', 'faults', 'held'],
     rows: [{ keys: 'esc', hint: 'close', label: closeKeyLabel, effect: closeInnermost }],
   },
-  { heading: 'Pages', scopes: ['help'], rows: [{ keys: 'enter', label: 'close the help', effect: closeInnermost }] },
-  {
-    heading: 'Pages',
-    scopes: ['pages'],
-    rows: [
-      {
-        keys: 'enter',
-        label:
-          'close the page; if it shows a log line or message, go to that event; ' +
-          'if it shows a violation, show the events that prove it',
-        effect: leavePage,
-      },
-    ],
-  },
+  { heading: 'Pages', scopes: ['help'], rows: [{ keys: 'enter', label: leaveKeyLabel, effect: closeInnermost }] },
+  { heading: 'Pages', scopes: ['pages'], rows: [{ keys: 'enter', label: leaveKeyLabel, effect: leavePage }] },
   {
     heading: 'Program',
     scopes: ['everywhere'],

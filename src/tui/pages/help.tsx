@@ -2,26 +2,27 @@
 import { Box, Text } from 'ink';
 import { Line } from '../frame/rows.js';
 import { type Glyphs, looks } from '../terminal/look.js';
-import { wrapText } from '../terminal/width.js';
+import { widthOf, wrapText } from '../terminal/width.js';
 import { ScrollingRows } from './page-view.js';
 import { propertyTerms } from '../../checker/verdict.js';
 import { glossary, type GlossaryTerm } from '../../views/glossary.js';
 import { commandUsage } from '../keys/command-line.js';
 import type { KeyScope } from '../keys/key-row.js';
-import { keyBindings, displayedKeyName } from '../keys/keymap.js';
+import { type KeyBinding, keyBindings, displayedKeyName } from '../keys/keymap.js';
 import type { State } from '../state.js';
 
 type HelpProps = {
   readonly query: string;
   readonly offset: number;
   readonly screen: State['screen'];
+  readonly scopes?: readonly KeyScope[];
   readonly columns: number;
   readonly rows: number;
   readonly glyphs: Glyphs;
 };
 
-export function Help({ query, offset, screen, columns, rows, glyphs }: HelpProps) {
-  const lines = helpLines(query, screen).flatMap((line) => wrappedHelpLine(line, columns));
+export function Help({ query, offset, screen, scopes, columns, rows, glyphs }: HelpProps) {
+  const lines = helpLines(query, screen, scopes).flatMap((line) => wrappedHelpLine(line, columns));
   const typed = (
     <Box paddingLeft={1} columnGap={1}>
       <Text {...looks.dim}>type to search:</Text>
@@ -35,27 +36,30 @@ export function Help({ query, offset, screen, columns, rows, glyphs }: HelpProps
     <ScrollingRows title="Help" head={typed} columns={columns} rows={rows} offset={offset} glyphs={glyphs}>
       {lines.length === 0
         ? [<Line key="" text="  Nothing here matches." {...looks.dim} />]
-        : lines.map((line) => <HelpRow key={`${line.keys} ${line.text}`} line={line} />)}
+        : lines.map((line) => <HelpRow key={`${line.keys} ${line.text}`} line={line} columns={columns} />)}
     </ScrollingRows>
   );
 }
 
-const keyColumnWidth = 22;
+const keyColumnWidth = (columns: number): number => (columns < 60 ? 8 : 22);
 
-/** Wraps a long explanation into as many rows as it needs. */
-const wrappedHelpLine = (line: HelpLine, columns: number): readonly HelpLine[] =>
-  line.keys === '' || line.text === ''
-    ? [line]
-    : wrapText(line.text, columns - keyColumnWidth - 3).map((text, index) => ({
-        keys: index === 0 ? line.keys : ' ',
-        text,
-      }));
+/** Wraps a line into as many rows as it needs. Keys that are too wide for their column stand above their text. */
+function wrappedHelpLine({ keys, text }: HelpLine, columns: number): readonly HelpLine[] {
+  if (keys === '') return [{ keys, text }];
+  const width = keyColumnWidth(columns);
+  const texts = text === '' ? [] : wrapText(text, columns - width - 3);
+  if (text !== '' && widthOf(keys) < width) return texts.map((row, at) => ({ keys: at === 0 ? keys : ' ', text: row }));
+  return [
+    ...wrapText(keys, columns - 5).map((row, at) => ({ keys: at === 0 ? row : `  ${row}`, text: '' })),
+    ...texts.map((row) => ({ keys: ' ', text: row })),
+  ];
+}
 
-function HelpRow({ line: { keys, text } }: { readonly line: HelpLine }) {
+function HelpRow({ line: { keys, text }, columns }: { readonly line: HelpLine; readonly columns: number }) {
   if (keys === '') return <Line text={text} {...looks.bold} />;
   return (
     <Box paddingLeft={2}>
-      <Box {...(text === '' ? {} : { width: keyColumnWidth })} flexShrink={0}>
+      <Box {...(text === '' ? {} : { width: keyColumnWidth(columns) })} flexShrink={0}>
         <Line text={keys} {...looks.accent} />
       </Box>
       {text !== '' && <Line text={text} />}
@@ -146,8 +150,16 @@ const playWordHelp: readonly HelpLine[] = [
   ...diagramHelp,
 ];
 
-/** Returns the lines that contain every word of the query, each below its heading. */
-export function helpLines(query: string, screen: State['screen'] = 'run'): readonly HelpLine[] {
+/** The scopes of the evidence and of a guide, as far as they are open behind the help. */
+export const stepScopes = ({ evidence, guide }: State): readonly KeyScope[] =>
+  evidence !== null ? ['evidence'] : guide !== null ? ['guide'] : [];
+
+/** Returns the lines that contain every word of the query, each below its heading. Keys of `first` come first. */
+export function helpLines(
+  query: string,
+  screen: State['screen'] = 'run',
+  first: readonly KeyScope[] = [],
+): readonly HelpLine[] {
   const words = query
     .toLowerCase()
     .split(/\s+/)
@@ -156,7 +168,7 @@ export function helpLines(query: string, screen: State['screen'] = 'run'): reado
     const text = `${heading} ${line.keys} ${line.text} ${line.hint ?? ''}`.toLowerCase();
     return words.every((word) => text.includes(word));
   };
-  return helpSections(screen).flatMap(({ heading, lines }) => {
+  return helpSections(screen, first).flatMap(({ heading, lines }) => {
     const found = lines.filter((line) => matches(heading, line));
     return found.length === 0 ? [] : [{ keys: '', text: heading }, ...found];
   });
@@ -171,11 +183,16 @@ const keyScopesByScreen = {
 
 type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine[] };
 
-/** The keys of a screen. Each meaning is listed once, since some keys have the same meaning in several places. */
-function keySections(screen: State['screen']): readonly HelpSection[] {
+/**
+ * The keys of a screen. Each meaning is listed once, since some keys have the same meaning in several places. The keys
+ * of the evidence and of a guide come first while these are open, and last otherwise.
+ */
+function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
   const lines = new Map<string, HelpLine & { readonly heading: string }>();
-  for (const { heading, keys, label, hint, scopes: held } of keyBindings) {
+  const rank = ({ scopes: [scope = 'run'] }: KeyBinding): number =>
+    first.includes(scope) ? -1 : scope === 'evidence' || scope === 'guide' ? 1 : 0;
+  for (const { heading, keys, label, hint, scopes: held } of keyBindings.toSorted((a, b) => rank(a) - rank(b))) {
     if (label === null || lines.has(label) || !held.some((scope) => scopes.includes(scope))) continue;
     lines.set(label, { heading, keys: keys.map(displayedKeyName).join(', '), text: label, hint });
   }
@@ -187,8 +204,8 @@ function keySections(screen: State['screen']): readonly HelpSection[] {
 }
 
 /** Sections of the help. On the home screen the terms come first, on other screens the keys. */
-function helpSections(screen: State['screen']): readonly HelpSection[] {
-  const keys = keySections(screen);
+function helpSections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
+  const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
     lines: [...glossary, ...propertyTerms].map((term) => ({ keys: term.word, text: glossaryText(term) })),
