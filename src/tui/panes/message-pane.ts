@@ -66,8 +66,10 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   const { chosen } = window;
   const record = chosen === null ? (highlightedEvent?.record ?? null) : null;
   const items = withHighlightedMessage(page.items, window, record);
+  const detailWidth = Math.max(0, ...[...items, ...page.itemsBelow].map(({ stateDetail }) => stateDetail.length));
+  const how = { width, detailWidth, showTimes: state.eventLog.showTimes, wrap, glyphs };
   const lines = window.paint({ ...page, items }, rows - 1, (message) => {
-    const painted = paintMessage(message, facts, { width, showTimes: state.eventLog.showTimes, wrap, glyphs });
+    const painted = paintMessage(message, facts, how);
     const isMarked = message === chosen || (record !== null && isEventOfMessage(record, message));
     return isMarked ? painted.map((line) => inverse(line.replace(stylePattern, ''))) : painted;
   });
@@ -97,13 +99,21 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   });
 }
 
+type MessageStyle = {
+  readonly width: number;
+  /** Width of the longest detail of a fate in the pane. All rows leave room for it, so that their fates are aligned. */
+  readonly detailWidth: number;
+  readonly showTimes: boolean;
+  readonly wrap: boolean;
+  readonly glyphs: Glyphs;
+};
+
 /** Paints a message in one row, or in several if long values are wrapped. */
 function paintMessage(
   message: MessageView,
   facts: RunFacts,
-  how: { readonly width: number; readonly showTimes: boolean; readonly wrap: boolean; readonly glyphs: Glyphs },
+  { width, detailWidth, showTimes, wrap, glyphs }: MessageStyle,
 ): readonly string[] {
-  const { width, showTimes, wrap, glyphs } = how;
   const { from } = message.key;
   const shown = messageCellsOf(message.message, (ballot) => formatBallotIn(facts, ballot));
   const withTime = showTimes && width >= 60;
@@ -115,13 +125,11 @@ function paintMessage(
   const rest = Math.max(0, width - fixed);
   // The purpose of this pane is to show the fate of messages. So the column for the fate gets its width first, and the
   // value takes the rest.
-  const noteColumns =
-    message.stateDetail === ''
-      ? 0
-      : Math.max(0, Math.min(message.stateDetail.length + 3, rest - stateColumnWidth - 14));
+  const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
+  const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
   const whole = message.stateDetail === '' ? message.state : `${message.state} (${message.stateDetail})`;
-  const fate = noteColumns > 6 ? whole : message.state;
+  const fate = noteColumns > 0 ? whole : message.state;
   const valueColumns = rest - fateColumns;
   const values = wrap && valueColumns > 1 ? wrapText(shown.value, valueColumns - 1) : [shown.value];
   const fates = wrap && fateColumns > 0 ? wrapText(whole, fateColumns) : [fate];
