@@ -89,3 +89,39 @@ test('typed text with wide characters fits beside its prompt, wherever the curso
     expect(row).toMatch(/^ : /);
   }
 });
+
+const joined = (rows: readonly string[]): string => rows.map((row) => row.trim()).join(' ');
+
+test('notices and questions take the rows that they need at 40x10, and a cut is marked', async () => {
+  const feed = await feedAt('run2', 12_000);
+  const state = stateAt(40, 10, { selected: nodeId(3) });
+  const after = (key: string) => press(state, factsOf(feed), key).state;
+  expect(joined(screenOf(after('S'), feed))).toContain('End 19 processes and start run2 again?');
+  const refused = after('R');
+  expect(joined(screenOf(refused, feed))).toContain('first stop it with x or kill it with X.');
+  if (refused.notice === null) expect.fail('R shows no notice');
+  const rows = screenOf({ ...refused, notice: { ...refused.notice, text: 'many words '.repeat(40) } }, feed);
+  expect(rows).toHaveLength(10);
+  expect(rows.at(-1)).toMatch(/…$/);
+});
+
+test('the hint of the input line wraps', async () => {
+  const feed = await feedAt('replicas', 12_000);
+  const rows = screenOf(press(stateAt(80, 24), factsOf(feed), 'p').state, feed);
+  expect(rows).toHaveLength(24);
+  expect(joined(rows.slice(-2))).toMatch(/^put KEY VALUE;.* quorums 2\+2$/);
+});
+
+test('a lost quorum is named in a header of any height', async () => {
+  const kills = [1, 2].map((node) => ({ atMs: 8_000, request: { type: 'kill', node: nodeId(node) } as const }));
+  const facts = factsOf(await feedAt('replicas', 20_000, kills));
+  expect(headerRows(stateAt(40, 10), facts, 1)[0]).toContain('no quorum: i');
+  for (let columns = 70; columns <= 90; columns++)
+    expect(headerRows(stateAt(columns, 24), facts, 4)[3]).toMatch(/^ \S/);
+});
+
+test.each([160, 99])('the fates of all messages begin in one column at %i columns', async (columns) => {
+  const rows = screenOf(stateAt(columns, 60), await feedAt('duel', 15_000)).filter((row) => row.includes('→'));
+  expect(rows.join('\n')).toContain(' late');
+  expect(new Set(rows.map((row) => row.search(/ (?:late|delivered|in flight)\b/))).size).toBe(1);
+});

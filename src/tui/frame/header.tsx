@@ -3,11 +3,11 @@
  * moment.
  */
 import { tableOrder } from '../../views/node-cells.js';
-import { Box, Text } from 'ink';
+import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../facts.js';
 import type { State } from '../state.js';
 import { looks } from '../terminal/look.js';
-import { Backdrop, SegmentRow, type Segment } from './rows.js';
+import { Backdrop, Paragraph, SegmentRow, type Segment } from './rows.js';
 import { formatQuantity, formatSeconds } from '../../views/words.js';
 import { faultsInForce } from '../faults/faults-in-force.js';
 import { targetName } from '../home/menu.js';
@@ -32,6 +32,7 @@ export function Header({ state, facts, rows }: Props) {
     ? [oneRowHeaderSegments(state, facts)]
     : [runSegments(state, facts), resultSegments(facts, state.columns)];
   const alarm = isViolated ? looks.alarm : null;
+  const sentenceSize = { columns: state.columns - 1, rowsMax: rows - lines.length };
   return (
     <Box flexDirection="column" height={rows}>
       {alarm !== null && <Backdrop columns={state.columns} rows={rows} {...alarm} />}
@@ -39,11 +40,11 @@ export function Header({ state, facts, rows }: Props) {
         // biome-ignore lint/suspicious/noArrayIndexKey: lines have no id; the position identifies a line.
         <SegmentRow key={index} segments={segments} columns={state.columns} look={alarm} />
       ))}
-      <Box height={rows - lines.length} paddingLeft={1} overflow="hidden">
-        <Text wrap={rows > 3 ? 'wrap' : 'truncate'} {...(alarm ?? sentence.look)}>
-          {sentence.text}
-        </Text>
-      </Box>
+      {rows > lines.length && (
+        <Box paddingLeft={1}>
+          <Paragraph text={sentence.text} {...sentenceSize} {...(alarm ?? sentence.look)} />
+        </Box>
+      )}
     </Box>
   );
 }
@@ -111,6 +112,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...readProgressSegments(facts),
     ...viewedEventSegments(state, facts),
     name,
+    ...stuckSegments(facts),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...protocolScreenOf(facts).outcomeSegments(facts, true),
     ...faultSegments(facts),
@@ -120,6 +122,13 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
       : []),
     { text: timeText(facts), look: looks.plain },
   ];
+}
+
+/** Says briefly that nothing can be decided, and names the key that shows the whole reason. */
+function stuckSegments(facts: RunFacts): readonly Segment[] {
+  const { stuck } = facts.verdict;
+  if (stuck === null || isElecting(facts)) return [];
+  return [{ text: `${/no quorum|a quorum needs/.test(stuck) ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
 }
 
 function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
