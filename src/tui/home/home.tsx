@@ -1,8 +1,8 @@
 /** The home screen: its entries on the left, and details of the chosen one on the right or below. */
 import { Box, Text } from 'ink';
-import { Backdrop, Line, Paragraph, Title } from '../frame/rows.js';
+import { Backdrop, Line, Paragraph, Rows, Title } from '../frame/rows.js';
 import { type Glyphs, looks } from '../terminal/look.js';
-import { widthOf } from '../terminal/width.js';
+import { truncate, widthOf, wrapText } from '../terminal/width.js';
 import {
   shellCommandOf,
   chosenEntry,
@@ -17,8 +17,7 @@ import { formatQuantity } from '../../views/words.js';
 import { firstVisibleLine } from '../panes/list-window.js';
 
 const sectionColumnWidth = 14;
-/** Width of the column of names. After a longer name, the title begins further to the right. */
-const nameColumnWidth = 15;
+const nameColumnWidthMin = 15;
 const homeIntroText = 'Learn how computers agree even if some crash. New here? Open the first entry.';
 
 /** The hint for each quality of search result: a close match, a near match, or no match. */
@@ -48,8 +47,14 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
             </Box>
           )}
           {lines.map((line, index) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
-            <HomeRow key={index} line={line} columns={listColumns - 1} pointer={glyphs.pointer} />
+            <HomeRow
+              // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
+              key={index}
+              line={line}
+              columns={listColumns - 1}
+              nameColumns={nameColumnWidth(lines, index, listColumns)}
+              glyphs={glyphs}
+            />
           ))}
         </Box>
         {isBeside && chosen !== undefined && (
@@ -63,9 +68,22 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
   );
 }
 
-type HomeRowProps = { readonly line: HomeLine; readonly columns: number; readonly pointer: string };
+/**
+ * Width of the column of names in the group of a line: the longest name in sight. A name that takes more than half of
+ * the room does not count, and its title begins further to the right.
+ */
+function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
+  const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;
+  const to = lines.findIndex(({ type }, at) => type === 'group' && at > index);
+  const group = lines.slice(from, to < 0 ? undefined : to);
+  const widths = group.map((line) => (line.type === 'entry' ? widthOf(line.entry.name) : 0));
+  return Math.max(nameColumnWidthMin, ...widths.filter((width) => width <= (columns - sectionColumnWidth) / 2));
+}
 
-function HomeRow({ line, columns, pointer }: HomeRowProps) {
+type ColumnProps = { readonly columns: number; readonly nameColumns: number };
+type HomeRowProps = ColumnProps & { readonly line: HomeLine; readonly glyphs: Glyphs };
+
+function HomeRow({ line, columns, nameColumns, glyphs }: HomeRowProps) {
   const textColumns = columns - sectionColumnWidth - 2;
   const isChosen = line.type === 'entry' && line.isChosen;
   return (
@@ -74,25 +92,35 @@ function HomeRow({ line, columns, pointer }: HomeRowProps) {
         <Line text={line.section} {...looks.bold} />
       </Box>
       <Box width={2} flexShrink={0}>
-        <Text>{isChosen ? pointer : ' '}</Text>
+        {line.type === 'group' ? (
+          <Text {...looks.accent}>{glyphs.horizontalLine}</Text>
+        ) : (
+          <Text>{isChosen ? glyphs.pointer : ' '}</Text>
+        )}
       </Box>
       {line.type === 'closed' && <Line text={fitWholeNames(line.text, textColumns)} {...looks.dim} />}
-      {line.type === 'group' && <Line text={line.text} {...looks.accent} />}
-      {line.type === 'entry' && <EntryName entry={line.entry} isChosen={isChosen} columns={textColumns} />}
+      {line.type === 'group' && <Line text={ruledText(line.text, textColumns, glyphs)} {...looks.accent} />}
+      {line.type === 'entry' && (
+        <EntryName entry={line.entry} isChosen={isChosen} columns={textColumns} nameColumns={nameColumns} />
+      )}
     </Box>
   );
 }
 
-type EntryNameProps = { readonly entry: HomeEntry; readonly isChosen: boolean; readonly columns: number };
+/** The heading of a group. A rule fills its row, so that it differs from an entry even without colour. */
+const ruledText = (text: string, columns: number, { horizontalLine }: Glyphs): string =>
+  `${text} ${horizontalLine.repeat(Math.max(0, columns - widthOf(text) - 1))}`.trimEnd();
+
+type EntryNameProps = ColumnProps & { readonly entry: HomeEntry; readonly isChosen: boolean };
 
 /** The name and title of an entry. Some entries have only a title. */
-function EntryName({ entry: { name, title }, isChosen, columns }: EntryNameProps) {
+function EntryName({ entry: { name, title }, isChosen, columns, nameColumns }: EntryNameProps) {
   const titleLook = name === '' ? looks.plain : looks.dim;
   return (
     <Box width={columns} columnGap={1}>
       {isChosen && <Backdrop columns={columns} {...looks.inverse} />}
       {name !== '' && (
-        <Box minWidth={nameColumnWidth} flexShrink={0}>
+        <Box minWidth={nameColumns} flexShrink={0}>
           <Line text={name} {...(isChosen ? looks.inverse : looks.plain)} />
         </Box>
       )}
@@ -111,23 +139,22 @@ function fitWholeNames(text: string, room: number): string {
 
 type DetailsProps = { readonly entry: HomeEntry; readonly columns: number; readonly rows: number };
 
-/** Describes the entry as far as there is room. The shell command that opens the entry is never cut. */
+/** Describes the entry as far as there is room; an ellipsis marks a cut. The shell command is never cut. */
 function EntryDetails({ entry, columns, rows }: DetailsProps) {
   const width = columns - 2;
   const isLow = rows < 12;
+  const title = isLow ? [] : wrapText(entry.title, width);
+  const typed = shellCommandOf(entry.target);
+  const oneRow = `In a shell: ${typed}`;
+  const command = widthOf(oneRow) <= width ? [oneRow] : ['In a shell:', ...wrapText(typed, width)];
+  const all = entry.teaches.flatMap((text) => [...(isLow ? [] : ['']), ...wrapText(text, width)]);
+  const shown = all.slice(0, Math.max(0, rows - 1 - title.length - command.length));
+  if (shown.length > 0 && shown.length < all.length) shown.push(truncate(`${shown.pop()} …`.trimStart(), width));
   return (
     <Box flexDirection="column" height={rows} paddingLeft={1} paddingTop={isLow ? 1 : 0}>
-      <Box flexDirection="column" overflow="hidden">
-        <Box flexDirection="column" flexShrink={0} rowGap={isLow ? 0 : 1}>
-          {!isLow && <Paragraph text={entry.title} columns={width} {...looks.bold} />}
-          {entry.teaches.map((text) => (
-            <Paragraph key={text} text={text} columns={width} />
-          ))}
-        </Box>
-      </Box>
-      <Box flexShrink={0} paddingTop={isLow ? 0 : 1}>
-        <Paragraph text={shellCommandOf(entry.target)} columns={width} {...looks.dim} />
-      </Box>
+      {!isLow && <Text {...looks.bold}>{title.join('\n')}</Text>}
+      <Rows rows={isLow ? shown : [...shown, '']} />
+      <Text {...looks.dim}>{command.join('\n')}</Text>
     </Box>
   );
 }

@@ -66,6 +66,19 @@ describe('the screen', () => {
     }
   });
 
+  test('the titles of a group begin in one column, and its heading has a rule', () => {
+    const rows = draw(chooseNextSection(home, 1), 160, 47);
+    const columnOf = (title: string) => rows.find((row) => row.includes(title))?.indexOf(title) ?? NaN;
+    expect(columnOf('Replica 0 fails after')).toBe(columnOf('A slot that was left out'));
+    expect(rows.join('\n')).toMatch(/─ atomic broadcast over multicast ─+ /);
+  });
+
+  test('details that do not fit end with an ellipsis, above the command for a shell', () => {
+    const long = createHome([{ ...recording, teaches: ['Three proposers. '.repeat(200)] }]);
+    for (const columns of [80, 160])
+      expect(draw(long, columns, 23).join('\n')).toMatch(/…[\s│]+In a shell: paxos-tui replay 'a b.ndjson'/);
+  });
+
   test('a name without a title of its own is found by its beginning, too', () => {
     expect(chosenName(withHomeFilter(home, 'run2, t'))).toBe('run2, today 14:02');
     expect(chosenName(withHomeFilter(home, 'case 2'))).toMatch(/^Case 2/);
