@@ -45,6 +45,8 @@ test('a first election is no obstacle', async () => {
   const facts = factsOf(await feedAt('run2', 1_000));
   expect(facts.verdict.stuck).toContain('there is no leader yet');
   expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Electing a leader ...');
+  const justElected = { ...facts, cluster: { ...facts.cluster, leader: nodeId(10) } };
+  expect(headerRows(stateAt(80, 24), justElected, 3)[2]).toContain('Electing a leader ...');
   expect(headerRows(stateAt(80, 24), { ...facts, elapsedMs: 300_000 }, 3)[2]).toContain(
     'Not decided: there is no leader yet',
   );

@@ -233,9 +233,10 @@ function fitWholeClauses(text: string, width: number): string {
 
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
-  const { cluster, elapsedMs } = facts;
-  if (cluster.leader !== null || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4))
-    return false;
+  const { cluster, verdict, elapsedMs } = facts;
+  // The verdict may be a moment older than the node table, which then shows a leader already.
+  const hasLeader = cluster.leader !== null && verdict.stuck?.startsWith('there is no leader yet') !== true;
+  if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
   return nodesOf(facts).every(
     ({ processState, lossRatio, mustAbstain }) =>
       (processState === 'up' || processState === 'starting') && lossRatio < 1 && !mustAbstain,

@@ -103,9 +103,10 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'in, out', text: 'messages that the node received and sent' },
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
   {
-    keys: 'in 6 s',
+    keys: 'in 6 s, retry 6s',
     text: 'a timer fires within 6 s; the node then sends a request, resends one, or starts an election',
   },
+  { keys: 'sent token 10', text: 'in the ring election, the node has told its neighbour that node 10 should win' },
   { keys: 'asks 55', text: 'the value that a client wants to have decided' },
   { keys: 'safe', text: 'no property was violated so far' },
   { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
