@@ -14,6 +14,20 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const lectures = readdirSync(installation.lecturesFolder).map((file) => path.basename(file, '.txt'));
 
+/** The events that the figures must show, since the texts of their steps are about them. */
+const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
+  duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
+  disk: { 3: /held nothing/, 5: /VIOLATED agreement/, 7: /held promised 1.p1/, 8: />accept 1.p0.*>rejected 1.p0/s },
+  leader: {
+    1: />leads at 1.r0/,
+    2: />gets ok/,
+    3: />down<.*>killed/s,
+    5: />promise 2.r2/,
+    7: />redirect.*>client-request.*>client-reply ok/s,
+    8: />answer to the heartbeat.*>client-reply Barbie/s,
+  },
+};
+
 test.each(lectures)('%s plays to its end, and has a figure for each step', async (name) => {
   const played = await readLecture(name, installation);
   if (!played.ok) expect.fail(played.reason);
@@ -24,8 +38,15 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', async
   expect(await writeFigures(path.join(folder, name), played.lecture)).toBeNull();
   const figures = readdirSync(path.join(folder, name));
   expect(figures).toHaveLength(steps.length);
-  for (const file of figures)
-    expect(readFileSync(path.join(folder, name, file), 'utf8')).toMatch(/viewBox="0 0 1600 900"/);
+  const texts = figures.map((file) => readFileSync(path.join(folder, name, file), 'utf8'));
+  for (const text of texts) {
+    expect(text).toMatch(/^<svg xmlns="[^"]+" viewBox="0 0 1600 900"/);
+    expect(text).not.toMatch(/…|left out/);
+  }
+  for (const [step, words] of Object.entries(wordsByStep[name] ?? {})) expect(texts[Number(step) - 1]).toMatch(words);
+  const columns = texts.map((text) => text.match(/<line x1="[\d.]+" x2="[\d.]+" y1="142"/g)?.join());
+  expect(new Set(columns).size).toBe(new Set(steps.map(({ records }) => records)).size);
+  expect(JSON.stringify(steps.map(({ records }) => records[0]))).not.toContain('A scenario');
 });
 
 test.each([

@@ -2,12 +2,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { type Arrow, type Diagram, diagramOf } from '../../recording/diagram/diagram.js';
-import { withSharedLifelines } from '../../recording/diagram/folded.js';
-import { slideOf } from '../../recording/diagram/svg.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { slideOf } from '../../recording/diagram/slide.js';
+import { nodesOfRow, slideRowsOf } from '../../recording/diagram/slide-rows.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import { errorReason } from '../../schema/system-reason.js';
-import { messagePhase } from '../../views/message-words.js';
+import { judgeEndedTrace } from '../../sim/scenario/verdict.js';
+import { createEventLog } from '../../views/sentences/event-log.js';
 import type { Installation } from '../installation.js';
 import { runPageText } from '../recordings/export-page.js';
 import type { Lecture, LectureStep } from './lecture.js';
@@ -16,61 +17,39 @@ import type { Lecture, LectureStep } from './lecture.js';
  * Writes an SVG for each step, which shows the events since the previous step. Returns the reason for a failure, or
  * null.
  */
-export const writeFigures = (folder: string, lecture: Lecture): Promise<string | null> =>
-  writeFiles(
-    folder,
-    lecture.steps.map((step, index) => {
-      const name = `step-${String(index + 1).padStart(2, '0')}.svg`;
-      return [name, slideOf(figureOf(step, lecture.steps[index - 1]), lecture.title)];
-    }),
-  );
-
-function figureOf(step: LectureStep, previous: LectureStep | undefined): Diagram {
-  const { records, event } = step;
-  const [run] = records;
-  if (run?.kind !== 'run') throw new Error('expected a run record first');
-  const shown = records.slice(0, event);
-  const fromMs = previous?.records === records ? (records[previous.event]?.atMs ?? 0) : 0;
-  const toMs = records[event - 1]?.atMs ?? 0;
-  const diagram = withoutResends(diagramOf(run, shown, { fromMs, toMs, nodes: null }));
-  return withSharedLifelines(diagram, run.preset.configuration);
+export function writeFigures(folder: string, { title, steps }: Lecture): Promise<string | null> {
+  const figures = steps.map((step, index) => figureOf(step, steps[index - 1]));
+  const files = figures.map((figure, index) => {
+    // All figures of a run have the same lifelines, so that the columns do not move from slide to slide.
+    const rows = figures.filter(({ records }) => records === figure.records).flatMap((each) => each.rows);
+    const slide = slideOf({ ...figure, title, nodes: new Set(rows.flatMap(nodesOfRow)) });
+    return [`step-${String(index + 1).padStart(2, '0')}.svg`, slide] as const;
+  });
+  return writeFiles(folder, files);
 }
 
-/**
- * Simplifies a diagram. Removes these messages:
- * - resends and duplicates;
- * - messages that belong to no phase of the protocol;
- * - messages for which the trace shows neither an arrival nor a loss.
- *
- * Then removes the moments and lifelines that have become empty.
- */
-function withoutResends(diagram: Diagram): Diagram {
-  const sent = new Set<string>();
-  const arrows = diagram.arrows.filter(({ from, to, message, isDuplicate, deliveryOutcome }) => {
-    const key = JSON.stringify([from, to, message]);
-    if (isDuplicate || sent.has(key) || deliveryOutcome === 'unseen') return false;
-    if (messagePhase(message.type) === 'other') return false;
-    sent.add(key);
-    return true;
-  });
-  const touched = new Set(arrows.flatMap(({ sentMomentIndex, endMomentIndex }) => [sentMomentIndex, endMomentIndex]));
-  const newIndexes = new Map<number, number>();
-  const moments = diagram.moments.filter(({ marks }, index) => {
-    const isKept = marks.length > 0 || touched.has(index);
-    if (isKept) newIndexes.set(index, newIndexes.size);
-    return isKept;
-  });
-  const indexOf = (moment: number | null): number | null => (moment === null ? null : (newIndexes.get(moment) ?? null));
-  const moved = arrows.map(
-    (arrow): Arrow => ({
-      ...arrow,
-      sentMomentIndex: indexOf(arrow.sentMomentIndex),
-      endMomentIndex: indexOf(arrow.endMomentIndex),
-    }),
-  );
-  const busy = new Set([...moments.map(({ node }) => node), ...moved.flatMap(({ from, to }) => [from, to])]);
-  const lifelines = diagram.lifelines.filter(({ node }) => busy.has(node));
-  return { ...diagram, moments, arrows: moved, lifelines };
+/** Returns the rows and the caption of a step. The caption is a new violation, or else the step's last event. */
+function figureOf({ records, event }: LectureStep, previous: LectureStep | undefined) {
+  const [run] = records;
+  if (run?.kind !== 'run') throw new Error('expected a run record first');
+  const layout = run.preset.configuration;
+  const shown = records.slice(0, event);
+  const after = previous?.records === records && previous.event < event ? previous.event : 0;
+  const known = judgeEndedTrace(shown.slice(0, Math.max(1, after))).violations.map(({ text }) => text);
+  const violation = judgeEndedTrace(shown).violations.find(({ text }) => !known.includes(text));
+  const log = createEventLog(Number.POSITIVE_INFINITY);
+  const downNodes = new Set<NodeId>();
+  for (const record of shown) {
+    log.fold(record);
+    if (record.kind === 'process' && record.event.type === 'exited') downNodes.add(record.subject);
+    if (record.kind === 'step') downNodes.delete(record.node);
+  }
+  const lines = log.lines.filter((line) => line.event === event);
+  const line = lines.findLast(({ level }) => level !== 'debug') ?? lines.at(-1);
+  const lastEvent = line === undefined ? '' : `${line.label}: ${line.text}`.replace(/^: /, '');
+  const caption = violation === undefined ? lastEvent : `VIOLATED ${violation.property}: ${violation.text}`;
+  const rows = slideRowsOf(shown, after, layout);
+  return { records, layout, downNodes, rows, caption, isViolation: violation !== undefined };
 }
 
 /** Writes a page for each run, and index.html with the steps. Each step links to its moment in the run. */

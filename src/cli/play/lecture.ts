@@ -55,7 +55,7 @@ async function playLecture(text: string, file: string, installation: Installatio
     const [first = '', ...others] = lines;
     const [, run] = /^run +(.+)$/.exec(first) ?? [];
     if (run !== undefined) {
-      const played = await playRun(run, others, installation);
+      const played = await playRun(run, others, title, installation);
       if (typeof played === 'string') return refuse(played);
       records = played;
       continue;
@@ -92,6 +92,7 @@ function paragraphsOf(text: string): readonly Paragraph[] {
 async function playRun(
   name: string,
   settings: readonly string[],
+  title: string,
   installation: Installation,
 ): Promise<readonly TraceRecord[] | string> {
   const bug = findBug(name);
@@ -101,7 +102,11 @@ async function playRun(
     const read = await readScenarioText(file);
     if (!read.ok) return `${file}: ${read.reason}`;
     const replay = replayScenario(read.text, createMachine);
-    return replay.ok ? [...replay.trace, endRecordOf(replay.trace)] : `${file}:${replay.line}: ${replay.reason}`;
+    if (!replay.ok) return `${file}:${replay.line}: ${replay.reason}`;
+    // A scenario has no title of its own, so it gets the title of the lecture.
+    return [...replay.trace, endRecordOf(replay.trace)].map((record) =>
+      record.kind === 'run' ? { ...record, preset: { ...record.preset, name: 'lecture', title } } : record,
+    );
   }
   const overrides = settings.map((line) => line.replace(/: */, '='));
   const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });

@@ -46,10 +46,10 @@ type Row = {
   readonly nodes: Set<NodeId>;
 };
 
-export function layoutOf(diagram: Diagram, columnWidth: number = diagramSizes.column): SvgLayout {
+export function layoutOf(diagram: Diagram): SvgLayout {
   const { lifelines, moments } = diagram;
   const columns = new Map(
-    lifelines.map(({ node }, index) => [node, diagramSizes.left + diagramSizes.side + index * columnWidth]),
+    lifelines.map(({ node }, index) => [node, diagramSizes.left + diagramSizes.side + index * diagramSizes.column]),
   );
   const rows = rowsOf(diagram);
   const ys: number[] = [];
@@ -65,7 +65,7 @@ export function layoutOf(diagram: Diagram, columnWidth: number = diagramSizes.co
     return at;
   });
   return {
-    width: diagramSizes.left + 2 * diagramSizes.side + Math.max(0, lifelines.length - 1) * columnWidth,
+    width: diagramSizes.left + 2 * diagramSizes.side + Math.max(0, lifelines.length - 1) * diagramSizes.column,
     lifelinesBottom: y + 20,
     nodeX: (node) => columns.get(node) ?? diagramSizes.left,
     momentY: (moment) => ys[moment] ?? diagramSizes.top,

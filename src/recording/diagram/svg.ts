@@ -52,42 +52,6 @@ export function svgOf(diagram: Diagram): string {
   return `${element('svg', { ...root, role: 'img' }, `\n${parts.join('\n')}\n`)}\n`;
 }
 
-const slide = { width: 1600, height: 900, margin: 40, titleHeight: 110 } as const;
-/** With more lifelines than this, the columns become narrower, so that the text stays large on a slide. */
-const wideColumnsMax = 4;
-const narrowColumnWidth = 168;
-
-/** Draws the diagram for a slide of 16:9. The diagram is as large as possible, and has no times and no legend. */
-export function slideOf(diagram: Diagram, title: string): string {
-  const layout = layoutOf(diagram, diagram.lifelines.length > wideColumnsMax ? narrowColumnWidth : undefined);
-  const { lines, labels } = arrowElements(diagram, layout);
-  const parts = [
-    ...diagram.lifelines.flatMap((lifeline) => lifelineElements(lifeline, diagram, layout, false)),
-    ...lines,
-    ...clusterNoteElements(diagram, layout),
-    ...boxElements(diagram, layout),
-    ...labels,
-  ];
-  const { width, height, margin, titleHeight } = slide;
-  const [left, top] = [diagramSizes.left - 10, diagramSizes.top - 62];
-  const drawing = {
-    x: margin,
-    y: titleHeight,
-    width: width - 2 * margin,
-    height: height - titleHeight - margin,
-    viewBox: `${left} ${top} ${layout.width - left} ${Math.round(layout.lifelinesBottom - top)}`,
-  };
-  const content = [
-    element('title', {}, escapeXml(title)),
-    element('style', {}, styleSheet),
-    element('rect', { width, height, fill: colours.paper }),
-    textElement({ class: 'title', style: 'font-size:44px', x: margin, y: 70 }, limitTextLength(title, 64)),
-    element('svg', drawing, parts.join('\n')),
-  ];
-  const root = { xmlns: 'http://www.w3.org/2000/svg', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img' };
-  return `${element('svg', root, `\n${content.join('\n')}\n`)}\n`;
-}
-
 function captionElements({ title, moments }: Diagram): readonly string[] {
   const first = moments[0]?.atMs ?? 0;
   const last = moments.at(-1)?.atMs ?? first;
@@ -254,7 +218,7 @@ function arrowLineElement(arrow: Arrow, { start, end }: Line, ballotText: Ballot
   return element('g', {}, title + element('line', line) + arrowTip(outcome, start, end, colour));
 }
 
-function arrowTip(outcome: Arrow['deliveryOutcome'], start: Point, end: Point, colour: string): string {
+export function arrowTip(outcome: Arrow['deliveryOutcome'], start: Point, end: Point, colour: string): string {
   if (outcome === 'unseen') return element('circle', { cx: end.x, cy: end.y, r: 3, fill: 'white', stroke: colour });
   if (outcome !== 'delivered') {
     const { x, y } = end;
@@ -366,10 +330,7 @@ function boxElements({ moments, arrows }: Diagram, layout: SvgLayout): readonly 
 function boxElement(marks: readonly Mark[], x: number, y: number): string {
   const width = boxWidth(marks);
   const height = marks.length * diagramSizes.boxLine + 3;
-  const { fill, stroke } =
-    boxColours[
-      markTypesByImportance.find((type) => marks.some((mark) => mark.type === type)) ?? marks[0]?.type ?? 'lead'
-    ];
+  const { fill, stroke } = boxColoursOf(marks);
   const isCrash = marks.some(({ type }) => type === 'crash');
   const shape = { x: x - width / 2, y: y - height / 2, width, height, rx: isCrash ? 0 : 5, fill, stroke };
   const lines = marks.map(({ text }, index) =>
@@ -386,25 +347,29 @@ function boxElement(marks: readonly Mark[], x: number, y: number): string {
   return element('g', {}, title + element('rect', { ...shape, 'stroke-width': 1.3 }) + lines.join(''));
 }
 
+export const boxColoursOf = (marks: readonly Mark[]): BoxColours =>
+  boxColours[markTypesByImportance.find((type) => hasMark(marks, type)) ?? marks[0]?.type ?? 'lead'];
+
 function boxWidth(marks: readonly Mark[]): number {
   const widths = marks.map(({ text }) => textWidthOf(limitTextLength(text, boxCharactersMax)));
   return Math.max(...widths) + 2 * diagramSizes.box;
 }
 
-// The colours. Every shape also has a text, so the diagram can be printed in black and white.
+// The colours. The phases have the same colours as on the web page. Every shape also has a text, so the diagram can be
+// printed in black and white.
 
-const colours = {
+export const colours = {
   ink: '#1f2933',
   quiet: '#616e7c',
   lifeline: '#9aa5b1',
   paper: '#ffffff',
   lost: '#c81e1e',
-  phase1: '#9a5b00',
-  phase2: '#1a56db',
+  phase1: '#1a56db',
+  phase2: '#9a5b00',
   decision: '#11754c',
 } as const;
 
-const phaseColours: { readonly [phase in MessagePhase]: string } = {
+export const phaseColours: { readonly [phase in MessagePhase]: string } = {
   request: colours.ink,
   'phase-1': colours.phase1,
   'phase-2': colours.phase2,
@@ -417,8 +382,8 @@ const arrowColour = (type: Message['type']): string => phaseColours[messagePhase
 
 type BoxColours = { readonly fill: string; readonly stroke: string };
 
-const phase1BoxColours = { fill: '#fdf1d8', stroke: colours.phase1 };
-const phase2BoxColours = { fill: '#e1ecfe', stroke: colours.phase2 };
+const phase1BoxColours = { fill: '#e1ecfe', stroke: colours.phase1 };
+const phase2BoxColours = { fill: '#fdf1d8', stroke: colours.phase2 };
 const plainBoxColours = { fill: '#f0f3f6', stroke: colours.quiet };
 const failureBoxColours = { fill: '#fde8e8', stroke: colours.lost };
 
@@ -437,7 +402,7 @@ const boxColours: { readonly [type in MarkType]: BoxColours } = {
   keep: plainBoxColours,
 };
 
-const roleFills: { readonly [role in Role]: string } = {
+export const roleFills: { readonly [role in Role]: string } = {
   client: '#f0f3f6',
   proposer: '#e1ecfe',
   acceptor: '#fdf1d8',
