@@ -127,8 +127,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Alien is chosen, but Cal does not know it and wants Casablanca. Select Cal (press 1, then G), and press ' +
-      'p and Enter. Deliver messages until he has a majority of promises. Which film must he propose?',
+      'We rewind: only Amy and Ben have accepted Alien. It is chosen, but nobody knows it. Cal wants Casablanca: ' +
+      'press 1, G, p and Enter. Deliver messages until he has a majority of promises. Which film must he propose?',
     explanation:
       'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
       'Alien. That is what phase 1 is for: what is chosen stays chosen.',
