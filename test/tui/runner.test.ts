@@ -2,6 +2,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { HomeTarget } from '../../src/tui/home/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../src/tui/runner.js';
+import { installationAt } from '../../src/cli/installation.js';
+import { openLecture } from '../../src/cli/play/open-playground.js';
 import { CommandRunner } from '../../src/tui/runner.js';
 import { initialState } from '../../src/tui/state.js';
 import { Store } from '../../src/tui/store.js';
@@ -18,11 +20,14 @@ let onClose: () => void;
 let exited: Promise<number>;
 let store: Store;
 
+const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
+
 beforeEach(async () => {
   deeds = [];
   onClose = () => {};
   const preset = await presetNamed('duel');
   const openTarget = async (to: HomeTarget): Promise<OpenTargetResult> => {
+    if (to.type === 'lecture') return openLecture(to.file, to.step, installation);
     const name = to.type === 'preset' ? to.name : to.type;
     if (name !== 'duel' && name !== 'run2') return { ok: false, reason: `there is no ${name}` };
     deeds.push(`found ${name}`);
@@ -85,6 +90,15 @@ test('another run is found, the open one ends, and only then the new one starts'
   press(':', ...'start run2', 'enter', 'y');
   await until(() => deeds.includes('started run2') && store.state.screen === 'run');
   expect(deeds.slice(2)).toEqual(['found run2', 'ended duel', 'started run2']);
+});
+
+test('a lecture loses no key while its next run opens', async () => {
+  const to = { type: 'lecture', file: 'disk', step: 0 } as const;
+  store.dispatch({ type: 'key', effect: (state) => ({ state, commands: [{ type: 'open', to }] }) });
+  await until(() => store.state.guide !== null);
+  press(...Array.from({ length: 7 }, () => 'space'), 'backspace');
+  await until(() => store.state.guide?.steps[0]?.target !== undefined);
+  expect(store.state.guide?.index).toBe(6);
 });
 
 test('nothing starts if the user quits while the open run ends', async () => {

@@ -279,7 +279,9 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
     return { text: `${viewedEventText(facts)}Electing a leader ...`, look: looks.dim, isUrgent: false };
   }
-  if (verdict.stuck !== null) {
+  // Nobody can propose a value during a lecture, so this advice is left out.
+  const isUselessAdvice = state.guide?.isLecture === true && verdict.stuck?.startsWith('no client has a value');
+  if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.isOnlyUnwatched) {

@@ -182,7 +182,9 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  if (step.target !== undefined) return transitionTo(state, { type: 'open', to: step.target });
+  // The index moves before the other run is open, so that the next key continues from this step.
+  if (step.target !== undefined)
+    return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;
   return transitionTo({
     ...state,
@@ -242,7 +244,9 @@ function guideHeight(guide: Guide, columns: number, rows: number): number {
 }
 
 const guideLabel = ({ title, steps, index }: Guide): string =>
-  steps.length === 1 ? ` ${title} ` : ` ${title}${title.endsWith('?') ? '' : ','} ${index + 1} of ${steps.length} `;
+  steps.length === 1
+    ? ` ${title} `
+    : ` ${title}${/^Step$|\?$/.test(title) ? '' : ','} ${index + 1} of ${steps.length} `;
 
 /** The rows of the guide as text. The first row begins after the label. */
 export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {

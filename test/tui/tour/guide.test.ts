@@ -4,9 +4,11 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
+import { headerSentence } from '../../../src/tui/frame/header.js';
 import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js';
 import { reduce } from '../../../src/tui/reduce.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state.js';
+import { formatGuide } from '../../../src/tui/tour/tour.js';
 import { factsOf, feedAt, feedOf } from '../scene.js';
 
 const facts = factsOf(await feedAt('run3', 2_000), { kind: 'recorded', mayControl: false, ownsProcesses: false });
@@ -48,6 +50,23 @@ test('Enter goes on, too, until the user chooses a row of the diagram', () => {
 test('no other key ends the lecture or loses its place', () => {
   const lost = press(opened, 'P', ']', 'S', 'esc', '+', '.', '5', '?', 'esc');
   expect(press(lost, 'space').atEvent).toBe(20);
+});
+
+test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
+  expect(press(opened, 'esc', 'esc')).toMatchObject({
+    diagram: { isShown: true },
+    notice: { text: 'To leave a lecture, press q to quit.' },
+  });
+});
+
+test('the header gives no advice that a lecture would refuse', () => {
+  const stuck = { ...facts, verdict: { ...facts.verdict, stuck: 'no client has a value: propose one with p' } };
+  expect(headerSentence({ ...opened, guide: null }, stuck).text).toContain('propose one');
+  expect(headerSentence(opened, stuck).text).not.toContain('propose one');
+});
+
+test('the steps of a scenario are counted without a comma', () => {
+  expect(formatGuide({ ...guide, title: 'Step' }, 100, 1).label).toBe(' Step 1 of 3 ');
 });
 
 test('the footer offers no way home from a lecture, but from a question', () => {
