@@ -57,6 +57,8 @@ const shrunkSchedulesMax = 2;
 const furtherSchedules = 16;
 
 export class Hunt {
+  /** The shortest schedule that has failed on new processes so far. It is the result if the hunt is cut short. */
+  shortest: FailedSchedule | null = null;
   readonly #program: HuntedProgram;
   readonly #explorer: Explorer;
   readonly #teardown = new Teardown();
@@ -135,16 +137,19 @@ export class Hunt {
   async search(isOver: () => boolean, onSchedule: (count: number) => void): Promise<readonly FailedSchedule[]> {
     const results: (PlayedSchedule | null)[] = [];
     const failed: (FailedSchedule & { readonly schedule: number })[] = [];
-    let [next, learned, last] = [0, 0, Number.POSITIVE_INFINITY];
+    let [next, learned, finished, last] = [0, 0, 0, Number.POSITIVE_INFINITY];
     const explorer = new EventEmitter();
     const work = async (): Promise<void> => {
       while (next <= last && !isOver()) {
         const schedule = next++;
-        while (learned <= schedule - scheduleDistance) await once(explorer, 'learned');
-        const result = await this.#playSchedule(schedule);
+        while (learned <= schedule - scheduleDistance && !isOver()) await once(explorer, 'learned');
+        if (isOver()) break;
+        const result = await this.#playSchedule(schedule, isOver);
+        if (result.failure === null && isOver()) break;
         results[schedule] = result;
         if (result.failure !== null) {
           failed.push({ ...result, failure: result.failure, schedule });
+          this.#keepIfShortest({ ...result, failure: result.failure });
           last = Math.min(last, schedule + furtherSchedules);
         }
         for (let done = results[learned]; done != null; done = results[learned]) {
@@ -152,8 +157,9 @@ export class Hunt {
           results[learned++] = null;
         }
         explorer.emit('learned');
-        onSchedule(learned);
+        onSchedule(++finished);
       }
+      explorer.emit('learned');
     };
     await Promise.all(
       Array.from({ length: Math.min(clustersMax, clustersPerProcessor * availableParallelism()) }, work),
@@ -201,26 +207,35 @@ export class Hunt {
   async #shrinkOne(first: FailedSchedule, onReplay: () => void): Promise<FailedSchedule> {
     let best = first;
     const replaceBy = async (commands: readonly HuntCommand[]): Promise<readonly HuntCommand[] | null> => {
-      const shorter = await this.replay(commands, false, best.played.length - 1);
+      const shorter = await this.#confirm(await this.replay(commands, false, best.played.length - 1));
+      if (this.#isClosed) return null;
+      const isFailing = hasFailed(shorter) && shorter.failure.property === first.failure.property;
+      if (isFailing) best = shorter;
+      this.#keepIfShortest(best);
       onReplay();
-      if (!hasFailed(shorter) || shorter.failure.property !== first.failure.property) return null;
-      best = shorter;
-      return commandsOf(best);
+      return isFailing ? commandsOf(best) : null;
     };
     // Kills are removed first, since restarting a program takes longer than all other commands together.
-    for (const kill of commandsOf(first).filter(({ type }) => type === 'kill'))
-      await replaceBy(commandsOf(best).filter((command) => command !== kill));
+    const kills = commandsOf(first).filter(({ type }) => type === 'kill');
+    if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
+    for (const kill of kills)
+      if (commandsOf(best).includes(kill)) await replaceBy(commandsOf(best).filter((command) => command !== kill));
     const search = shorterLists(commandsOf(best));
     for (let next = search.next(); next.done !== true; ) next = search.next(await replaceBy(next.value));
-    const confirmed = await this.#confirm(best);
-    return hasFailed(confirmed) ? confirmed : await this.#shrinkOne(first, onReplay);
+    return best;
   }
 
-  async #playSchedule(schedule: number): Promise<PlayedSchedule> {
+  #keepIfShortest(failed: FailedSchedule): void {
+    // Closing the hunt kills the programs. That is not their failure.
+    if (!this.#isClosed && failed.played.length < (this.shortest?.played.length ?? Number.POSITIVE_INFINITY))
+      this.shortest = failed;
+  }
+
+  async #playSchedule(schedule: number, isOver: () => boolean): Promise<PlayedSchedule> {
     const plan = this.#explorer.plan(schedule);
     const isTimed = this.#program.longestPauseMs > 0;
     const result = await this.#withCluster(false, async (cluster) =>
-      resultOf(cluster, await playRandomSchedule(cluster, plan, isTimed)),
+      resultOf(cluster, await playRandomSchedule(cluster, plan, isTimed, isOver)),
     );
     return 'startProblem' in result ? startFailure(result.startProblem) : await this.#confirm(result);
   }
@@ -250,7 +265,8 @@ export class Hunt {
     try {
       return startProblem === null ? await use(cluster) : { startProblem };
     } finally {
-      if (this.#isReusable && cluster.failure?.property !== 'crash') this.#idle.push(cluster);
+      const isNeeded = this.#isReusable && (!isFresh || this.#idle.length === 0);
+      if (isNeeded && cluster.failure?.property !== 'crash') this.#idle.push(cluster);
       else {
         await cluster.close();
         this.#clusters.delete(cluster);

@@ -43,12 +43,14 @@ const timedScheduleMsMax = 5_000;
 
 /**
  * Plays a random schedule. `isTimed` means that the programs have timers: they sometimes send messages without any
- * input, so waiting may help.
+ * input, so waiting may help. The schedule is cut short once `isOver` returns true, since one with many kills can take
+ * longer than the whole search may.
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
   { random, workload, faults, beginning, requestsMax }: SchedulePlan,
   isTimed: boolean,
+  isOver = (): boolean => false,
 ): Promise<readonly PlayedCommand[]> {
   const played: PlayedCommand[] = [];
   let refusedRequests = 0;
@@ -62,7 +64,7 @@ export async function playRandomSchedule(
     return step !== null;
   };
   for (const command of beginning) {
-    if (cluster.failure !== null) return played;
+    if (cluster.failure !== null || isOver()) return played;
     await play(
       command.type === 'ask' ? { ...command, body: workload.nextRequest(clientIndexOf(command.client)) } : command,
     );
@@ -120,6 +122,7 @@ export async function playRandomSchedule(
   const untilMs = isTimed ? performance.now() + timedScheduleMsMax : Number.POSITIVE_INFINITY;
   const sent = new Map<InFlight, { readonly at: number; readonly due: number }>();
   for (let now = 0, waits = 0; played.length < commandsMax && cluster.failure === null; now++) {
+    if (isOver()) return played;
     if (performance.now() > untilMs) break;
     for (const message of cluster.inFlight) {
       if (!sent.has(message)) sent.set(message, { at: now, due: now + drawDelay(message) });

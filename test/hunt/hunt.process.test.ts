@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { run, start } from '../cli/program.js';
+import { shellQuoted } from '../../src/views/words.js';
+import { mainPath, run, start } from '../cli/program.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const hunt = (bin: string, ...words: string[]) => run('hunt', '--bin', fixture(bin), ...words);
@@ -76,6 +77,33 @@ test('an interrupted search leaves no program behind', async () => {
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
   expect(existsSync(file)).toBe(false); // That its programs were ended is no failure of theirs.
+});
+
+test('a hunt that is interrupted while it shortens keeps its failure', async () => {
+  const file = path.join(folder, 'cut-short.txt');
+  const words = ['--seed', '3', '--faults', 'none', '--out', file, '--', 'own-value'];
+  // A terminal gets every progress line at once.
+  const code = `process.stderr.isTTY = true;
+    const write = process.stderr.write.bind(process.stderr);
+    let isSent = false;
+    process.stderr.write = (text, ...rest) => {
+      if (!isSent && text.includes('shortening the schedule')) isSent = process.kill(process.pid, 'SIGINT');
+      return write(text, ...rest);
+    };`;
+  const preload = `data:text/javascript,${encodeURIComponent(code)}`;
+  const command = [process.execPath, '--import', preload, mainPath, 'hunt', '--bin', fixture('paxos.mjs'), ...words];
+  const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
+  expect((await program.exit).code).toBe(130);
+  await program.nothingLeft();
+  expect(program.stderr()).toMatch(/shortening stopped early, .* seed 3 /);
+  expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
+  expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
+});
+
+test('a short search says that it was short', async () => {
+  const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
+  expect(stderr).toMatch(/these are few schedules, .* --time-limit 2\n/);
+  expect(code).toBe(0);
 });
 
 describe('bad input gets one sentence', () => {

@@ -44,7 +44,12 @@ export function addHuntCommand(
     )
     .option('--node-count <n>', 'number of nodes', parseNodeCount, 3)
     .addOption(createConsistencyOption())
-    .option('--time-limit <seconds>', 'how long to search', parseSeconds, 60)
+    .option(
+      '--time-limit <seconds>',
+      'how long to search; shortening may take as long again, or 60 s',
+      parseSeconds,
+      60,
+    )
     .addOption(
       new Option('--faults <names>', 'faults to try: "loss", "kill", "loss,kill" or "none"')
         .argParser(parseFaults)

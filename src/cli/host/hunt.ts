@@ -1,7 +1,8 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from '../../hunt/command.js';
-import { Hunt, type PlayedSchedule } from '../../hunt/hunt.js';
+import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hunt/hunt.js';
 import type { HuntFault } from '../../hunt/random-schedule.js';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/hosted.js';
 import { writeErrorReason } from '../../schema/line-file.js';
@@ -10,7 +11,7 @@ import { printable } from '../../views/printable.js';
 import { shellQuoted, formatQuantity } from '../../views/words.js';
 import { exitCodes } from '../exit-codes.js';
 import type { Installation } from '../installation.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
+import { type Interruption, reportInterruption, watchForInterruption } from '../interruption.js';
 import { createProgressLine } from '../progress-line.js';
 import { exitCodeWithRecording, whyNotWritable, writeRecording } from '../recordings/record-file.js';
 import type { RunOptions } from '../run-options.js';
@@ -33,6 +34,10 @@ export type HuntCommandOptions = {
 /** Number of clients. Each sends one request at a time. */
 const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
+/** Shortening a schedule may take as long as the time limit of the search, but at least this long. */
+const shorteningLimitMinS = 60;
+/** A search that finds nothing in fewer schedules than this says little. */
+const fewSchedules = 1_000;
 
 export async function runHuntCommand(
   own: HuntCommandOptions,
@@ -58,11 +63,8 @@ export async function runHuntCommand(
   const { guardPath, version: programVersion } = installation;
   const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
   try {
-    const work =
-      schedule === null
-        ? search(hunt, own, options, plan.seed, () => interruption.receivedSignal() !== null)
-        : repeat(hunt, own, options, schedule);
-    const end = await Promise.race([work, interruption.firstSignal]);
+    if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
+    const end = await Promise.race([repeat(hunt, own, options, schedule), interruption.firstSignal]);
     return typeof end === 'number' ? end : reportInterruption(end);
   } finally {
     await hunt.close();
@@ -74,9 +76,10 @@ async function search(
   own: HuntCommandOptions,
   options: RunOptions,
   seed: number,
-  isInterrupted: () => boolean,
+  { firstSignal, receivedSignal }: Interruption,
 ): Promise<number> {
-  const habits = await hunt.watchHabits();
+  const habits = await Promise.race([hunt.watchHabits(), firstSignal]);
+  if (typeof habits === 'string') return reportInterruption(habits);
   if ('startProblem' in habits) {
     printNotice(habits.startProblem);
     return exitCodes.notInTime;
@@ -94,31 +97,56 @@ async function search(
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
   const limitMs = own.timeLimit * 1_000;
   const startMs = performance.now();
-  const isOver = (): boolean => isInterrupted() || performance.now() - startMs > limitMs;
+  const isOver = (): boolean => receivedSignal() !== null || performance.now() - startMs > limitMs;
   let scheduleCount = 0;
-  const failed = await hunt.search(isOver, (count) => {
+  const searched = hunt.search(isOver, (count) => {
     scheduleCount = count;
     const tried = `${formatQuantity(count, 'schedule')}, ${formatQuantity(hunt.behaviourCount, 'behaviour')}`;
-    progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
+    if (!isOver()) progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
   });
-  const [first] = failed;
-  // An interruption such as ctrl-c also ends the hosted programs. That must not be reported as their failure.
-  if (isInterrupted()) return exitCodes.success;
-  if (first === undefined) {
-    progress.clear();
-    const text =
-      `no schedule violated a property: ${formatQuantity(scheduleCount, 'schedule')} tried, ` +
-      `seed ${seed} (repeat with --seed ${seed})\n`;
-    process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
-    return exitCodes.success;
+  const failed = await Promise.race([searched, firstSignal]);
+  const shorteningLimitS = Math.max(shorteningLimitMinS, own.timeLimit);
+  let shrunk: FailedSchedule | null = null;
+  if (typeof failed !== 'string' && failed.length > 0) {
+    let replays = 0;
+    const shrinking = hunt.shrink(failed, () => {
+      const { failure, played = [] } = hunt.shortest ?? {};
+      const state = `${formatQuantity(played.length, 'step')} after ${formatQuantity(++replays, 'attempt')}`;
+      progress.show(() => `${failure?.property} is violated; shortening the schedule: ${state}`);
+    });
+    const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
+    shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
   }
-  let replays = 0;
-  const shortest = await hunt.shrink(failed, () => {
-    replays++;
-    progress.show(() => `${first.failure.property} is violated; shortening the schedule: ${replays} attempts`);
-  });
-  if (isInterrupted()) return exitCodes.success;
   progress.clear();
+  const [signal, shortest] = [receivedSignal(), shrunk ?? hunt.shortest];
+  const tried = `${formatQuantity(scheduleCount, 'schedule')} tried, seed ${seed} (repeat with --seed ${seed})`;
+  if (shortest !== null) {
+    const code = reportFailure(shortest, own, options, seed, scheduleCount);
+    const when = signal === null ? `after ${shorteningLimitS} s (a higher --time-limit allows more)` : 'early';
+    if (shrunk === null) printNotice(`shortening stopped ${when}, so a shorter schedule may exist; ${tried}`);
+    return signal === null ? code : reportInterruption(signal);
+  }
+  if (signal !== null) {
+    if (signal !== 'SIGPIPE') printNotice(`no violation so far: ${tried}`);
+    return reportInterruption(signal);
+  }
+  const text = `no schedule violated a property: ${tried}\n`;
+  process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
+  if (scheduleCount < fewSchedules) {
+    const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
+    printNotice(`these are few schedules, and a rare bug can need thousands: to search longer, use ${longer}`);
+  }
+  return exitCodes.success;
+}
+
+/** Prints the failing schedule, and writes it to its file. Returns the exit code. */
+function reportFailure(
+  shortest: FailedSchedule,
+  own: HuntCommandOptions,
+  options: RunOptions,
+  seed: number,
+  scheduleCount: number,
+): number {
   const file = own.out ?? `hunt-${seed}.txt`;
   const command = `paxos-tui hunt ${programWords({ ...own, replay: file })}`;
   const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
@@ -151,8 +179,9 @@ async function repeat(
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? resultJson(result, { file: own.replay }) : text);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
+  const steps = `${left} of ${formatQuantity(schedule.commands.length, 'step')}`;
   const passedOver =
-    left === 0 ? '' : `; ${left} of ${formatQuantity(schedule.commands.length, 'step')} could not be replayed`;
+    left === 0 ? '' : `; ${steps} could not be replayed, which is normal if a fix changed what the program sends`;
   printNotice(`no property was violated this time${passedOver}`);
   return keepRecording(result, options, exitCodes.success);
 }
