@@ -464,7 +464,9 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer === undefined || writer === reader) continue;
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
-        const what = `T2 read ${shown} from key ${key.name}, but T1's final write was ${last?.value} (G1b: dirty read)`;
+        const what =
+          `T2 read ${shown} from key ${key.name}, but T1's final write was ${last?.value} ` +
+          '(G1b: intermediate value)';
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
