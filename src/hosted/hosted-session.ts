@@ -22,7 +22,7 @@ import { RunCostFold, runCostSentence } from '../views/run-cost.js';
 import { formatQuantity, formatThousands } from '../views/words.js';
 import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
 import { ClientLoad } from './client-load.js';
-import { HostedClient } from './clients.js';
+import { HostedClient, isSyntheticAnswer } from './clients.js';
 import { readFirstLine } from './program-file.js';
 import { createHostedCluster, type HostedCluster } from './hosted-cluster.js';
 import {
@@ -212,7 +212,14 @@ class HostedSession {
     for (const participant of others) this.#run.recordReady(participant);
     const failure = summarizeFailures(await Promise.all(this.#programs.nodes.map((node) => this.#start(node))));
     if (failure !== null || this.#run.isClosed) return failure;
-    if (this.#plan.workload === 'broadcast') await this.#load.requestFromAll(this.#topology());
+    if (this.#plan.workload !== 'broadcast') return null;
+    const answers = await this.#load.requestFromAll(this.#topology());
+    const place = answers.findIndex((answer) => answer.type === 'error' && !isSyntheticAnswer(answer));
+    if (place < 0) return null;
+    const { code, text } = answers[place] ?? {};
+    const error = truncateText(stringifyExactJson({ code, text }) ?? '', invalidLineLengthMax);
+    const name = this.#programs.nodes[place]?.name;
+    this.#run.note('warning', `${name} answered "topology" with the error ${error}: expected topology_ok`);
     return null;
   }
 

@@ -7,7 +7,7 @@ import type { HostedSettings } from '../paxos/hosted.js';
 import type { RunCost, TimeDistribution } from '../schema/run-cost.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
 import { LatencyHistogram } from './latency-histogram.js';
-import { formatThousands } from './words.js';
+import { formatQuantity, formatThousands } from './words.js';
 import { askedProgram } from './step.js';
 import { forkInto } from './fork.js';
 
@@ -35,10 +35,11 @@ class TimeSamples {
   }
 
   distribution(): TimeDistribution | null {
+    const maxMs = Math.round(this.maxMs * 10) / 10;
     const at = (percent: number): number =>
-      Math.min(this.maxMs, Math.round((this.histogram.percentile(percent) ?? 0) / 100) / 10);
+      Math.min(maxMs, Math.round((this.histogram.percentile(percent) ?? 0) / 100) / 10);
     if (this.histogram.total === 0) return null;
-    return { medianMs: at(50), p95Ms: at(95), p99Ms: at(99), maxMs: Math.round(this.maxMs * 10) / 10 };
+    return { medianMs: at(50), p95Ms: at(95), p99Ms: at(99), maxMs };
   }
 
   fork(): TimeSamples {
@@ -100,6 +101,11 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
+  /** Number of acknowledged values that some node has not shown yet. The times in `cost` do not include them. */
+  get spreadingCount(): number {
+    return this.spreading.size;
+  }
+
   fork(): RunCostFold {
     const fork = forkInto(new RunCostFold(), this);
     for (const [value, each] of this.spreading) fork.spreading.set(value, { ...each, shownBy: new Set(each.shownBy) });
@@ -158,8 +164,11 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
 const titleWidth = 24;
 const columnWidth = 11;
 
-/** Formats the cost as a table of times. The last lines show the number of messages. */
-export function runCostLines({ messagesPerRequest, answers, shownByAll }: RunCost): readonly string[] {
+/** Formats the cost as a table of times. `missingCount` is the number of values that never reached all nodes. */
+export function runCostLines(
+  { messagesPerRequest, answers, shownByAll }: RunCost,
+  missingCount: number,
+): readonly string[] {
   const row = (title: string, cells: readonly string[]): string =>
     `${title.padEnd(titleWidth)}${cells.map((cell) => cell.padStart(columnWidth)).join('')}`;
   const times = ({ medianMs, p95Ms, p99Ms, maxMs }: TimeDistribution): readonly string[] =>
@@ -168,6 +177,9 @@ export function runCostLines({ messagesPerRequest, answers, shownByAll }: RunCos
     row('', ['median', '95 %', '99 %', 'longest']),
     row('until the answer', times(answers)),
     ...(shownByAll === null ? [] : [row('until all nodes show it', times(shownByAll))]),
+    ...(missingCount === 0
+      ? []
+      : [`  not counted: ${formatQuantity(missingCount, 'value')} that never reached all nodes`]),
     `messages between nodes per request: ${messagesPerRequest}`,
   ];
 }

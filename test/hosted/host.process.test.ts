@@ -68,6 +68,12 @@ describe.concurrent('wrong programs are told what they did', () => {
   });
 });
 
+test.concurrent('a refused topology and an ignored option are named once', async () => {
+  const { stdout, stderr } = await host('misfit.mjs', 'broadcast', '--rate', '0', '--key-count', '3');
+  expect(stdout.match(/n0 answered "topology" with the error .*topology is unknown here/g)).toHaveLength(1);
+  expect(stderr).toContain('--key-count is ignored: it applies only to -w kafka or txn-*');
+});
+
 test.concurrent('where nothing is asked nothing fails', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--rate', '0');
   expect(stdout).toContain('the expectation held: no request was sent');

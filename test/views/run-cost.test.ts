@@ -1,6 +1,6 @@
 /** The cost of a run of hosted programs. The times are those of the requests, and messages of clients do not count. */
 import { expect, test } from 'vitest';
-import { RunCostFold } from '../../src/views/run-cost.js';
+import { RunCostFold, runCostLines } from '../../src/views/run-cost.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { traceOf } from '../checker/hosted/exchanges.js';
 
@@ -47,4 +47,15 @@ test('a value has spread once the latest read of every node shows it', () => {
   const time = (ms: number) => ({ medianMs: ms, p95Ms: ms, p99Ms: ms, maxMs: ms });
   // One message from node to node in five requests: the other receiver is a client, and the last message came later.
   expect(cost.cost()).toEqual({ messagesPerRequest: 0.2, answers: time(1), shownByAll: time(5) });
+});
+
+test('all times are rounded, and values that never spread are named', () => {
+  const fold = new RunCostFold();
+  for (const record of traceOf('broadcast', [[{ type: 'broadcast', message: 7 }, { type: 'broadcast_ok' }]]))
+    fold.fold({ ...record, atMs: record.atMs * 5.975000000000023 });
+  const cost = fold.cost();
+  expect(cost?.answers).toEqual({ medianMs: 6, p95Ms: 6, p99Ms: 6, maxMs: 6 });
+  expect(cost && runCostLines(cost, fold.spreadingCount)).toContain(
+    '  not counted: 1 value that never reached all nodes',
+  );
 });

@@ -53,6 +53,12 @@ type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
 /** Options of the whole program that also apply to this command, so --help lists them. */
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
 
+/** Returns a general option as --help shows it here. This command has its own default log level: see `logLevelOf`. */
+const withOwnDefault = (option: Option): Option =>
+  option.attributeName() === 'logLevel'
+    ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')
+    : option;
+
 /** Options of Maelstrom that select what is logged. Here each of them selects a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };
 
@@ -62,6 +68,14 @@ const binOnlyOptions = [
   ...['consistencyModels', 'keyCount', 'maxTxnLength', 'maxWritesPerKey'],
 ];
 const courseOnlyOptions = ['config', 'values', 'acceptors', 'settle', 'mayLeave'];
+/** Options that apply only to some workloads, with these workloads. A final * stands for any ending. */
+const workloadsByOption: { readonly [name: string]: readonly string[] } = {
+  topology: ['broadcast'],
+  consistencyModels: ['txn-*'],
+  keyCount: ['kafka', 'txn-*'],
+  maxTxnLength: ['txn-*'],
+  maxWritesPerKey: ['txn-*'],
+};
 
 export function addHostCommand(
   program: Command,
@@ -75,7 +89,8 @@ export function addHostCommand(
     .configureHelp({
       ...program.configureHelp(),
       showGlobalOptions: true,
-      visibleGlobalOptions: () => program.options.filter((option) => generalOptions.includes(option.attributeName())),
+      visibleGlobalOptions: () =>
+        program.options.filter((option) => generalOptions.includes(option.attributeName())).map(withOwnDefault),
     })
     .argument('[words...]', 'arguments for the program, after --')
     .option('--bin <file>', 'the program: a file, or a command in PATH')
@@ -175,13 +190,18 @@ export function addHostCommand(
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {
       const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+      const flagOf = (name: string) => command.options.find((option) => option.attributeName() === name)?.long;
       const misplaced = (own.course === undefined ? courseOnlyOptions : binOnlyOptions).find(isGiven);
       if (misplaced !== undefined) {
-        const flag = command.options.find((option) => option.attributeName() === misplaced)?.long;
+        const flag = flagOf(misplaced);
         setExitCode(exitWithUsageError(`${flag} works only with ${own.course === undefined ? '--course' : '--bin'}`));
         return;
       }
       if (own.testCount !== undefined) printNotice('--test-count is ignored: this command always runs one test');
+      for (const [name, workloads] of Object.entries(workloadsByOption)) {
+        if (isGiven(name) && !workloads.some((each) => own.workload.startsWith(each.replace('*', ''))))
+          printNotice(`${flagOf(name)} is ignored: it applies only to -w ${workloads.join(' or ')}`);
+      }
       const options = { ...program.opts<RunOptions>(), ...logLevelOf(own, program) };
       if (own.course !== undefined) {
         const { hostCourseFolder } = await import('./host-course.js');

@@ -8,11 +8,11 @@ import type { NemesisName } from '../../hosted/nemesis.js';
 import type { HostedRunPlan, LatencyDistribution, TopologyName } from '../../hosted/plan.js';
 import { programFileProblem } from '../../hosted/program-file.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../paxos/hosted.js';
-import { shellQuoted } from '../../views/words.js';
 import type { Installation } from '../installation.js';
 import { isHeadless } from '../output-mode.js';
 import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
+import { harderTestLines, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
 
 export type HostOptions = {
@@ -59,28 +59,9 @@ export async function runHostCommand(
   const report = {
     name: `${own.bin} ${own.workload}`,
     junitFile: own.junit,
-    harderCommand: harderCommand(process.argv.slice(2), plan),
+    harderTestLines: (faults: SeenFaults) => harderTestLines(process.argv.slice(2), plan, faults),
   };
   return runHostedCluster(() => hostPrograms(plan, { guardPath, programVersion }), report, options, installation);
-}
-
-/** Minimum number of faults that the suggested command should cause. */
-const faultsWanted = 4;
-
-/**
- * Returns the same command with faults added. If there is only one node, the fault is a kill, since there is no network
- * that could fail.
- */
-function harderCommand(
-  words: readonly string[],
-  { nodes, timeLimitMs }: Pick<HostedRunPlan, 'nodes' | 'timeLimitMs'>,
-): string {
-  const faults = nodes === 1 ? ['--nemesis', 'kill'] : ['--latency', '50', '--nemesis', 'partition'];
-  // Each fault lasts one interval, and the next one follows an interval later.
-  const intervalS = Math.ceil((timeLimitMs ?? 0) / 100 / (2 * faultsWanted)) / 10;
-  const interval = timeLimitMs === null ? [] : ['--nemesis-interval', String(intervalS)];
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
-  return shellQuoted(['paxos-tui', ...words.slice(0, end), ...faults, ...interval, ...words.slice(end)]);
 }
 
 /** Converts the options to a plan. If that is impossible, returns the reason as a sentence. */

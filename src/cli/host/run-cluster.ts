@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Verdict } from '../../checker/verdict.js';
 import type { RunCost } from '../../schema/run-cost.js';
-import { isFault, runCostLines } from '../../views/run-cost.js';
+import { isFault, RunCostFold, runCostLines } from '../../views/run-cost.js';
 import type { HostedCluster } from '../../hosted/hosted-cluster.js';
 import { writeErrorReason } from '../../schema/line-file.js';
 import { exitCodes } from '../exit-codes.js';
@@ -17,6 +17,7 @@ import { shellQuoted } from '../../views/words.js';
 import { exitCodeOf, printLines, printResult } from '../run/verdict-lines.js';
 import { type SessionWatch, watchSession } from '../run/watch.js';
 import { exitWithUsageError, printNotice } from '../say.js';
+import type { SeenFaults } from './harder-test.js';
 
 /** The checker is assumed to have caught up once no record has reached it for this long. */
 const judgeIdleTimeoutMs = 2_000;
@@ -25,11 +26,8 @@ const judgeIdleTimeoutMs = 2_000;
 type JunitTarget = { readonly name: string; readonly junitFile: string | undefined };
 
 type HostedRunReport = JunitTarget & {
-  /**
-   * The same command line with faults added. It is suggested after a run without faults, since a program that passes
-   * such a run may still be wrong.
-   */
-  readonly harderCommand?: string;
+  /** Returns the notice for a run that passed without faults. */
+  readonly harderTestLines?: (faults: SeenFaults) => readonly string[];
 };
 
 /** Runs the programs. Resolves to the exit code when all of them have exited. */
@@ -82,11 +80,13 @@ async function judgeCluster(
     if (now.verdict().state === 'violated') keptPath ??= options.record ?? cluster.keepTrace(null);
   });
   let cost: RunCost | null = null;
-  let hadFaults = false;
+  const costFold = new RunCostFold();
+  let hasNemesisFired = false;
   cluster.subscribe((records) => {
     for (const record of records) {
       if (record.kind === 'note') cost = record.cost ?? cost;
-      hadFaults ||= isFault(record);
+      costFold.fold(record);
+      hasNemesisFired ||= record.kind === 'faults' ? record.settings.groups.length > 0 : isFault(record);
     }
   });
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
@@ -111,11 +111,11 @@ async function judgeCluster(
   }
   const [verdict, result] = [watch.verdict(), watch.result(null)];
   const seed = watch.preset()?.seed ?? 0;
-  if (cost !== null) printLines(runCostLines(cost), options);
+  if (cost !== null) printLines(runCostLines(cost, costFold.spreadingCount), options);
   printResult(verdict, result, `${seed} (repeat with --seed ${seed})`, options);
-  if (verdict.state === 'holds' && !hadFaults && report.harderCommand !== undefined) {
-    printLines(['this run had no faults and no delays. For a harder test, run:', `  ${report.harderCommand}`], options);
-  }
+  const faults = { hasNemesisFired, hasUsedNetwork: costFold.cost()?.messagesPerRequest !== 0 };
+  const harder = verdict.state === 'holds' ? (report.harderTestLines?.(faults) ?? []) : [];
+  if (harder.length > 0) printLines(harder, options);
   if (keptPath !== null) printNotice(violationNotice(keptPath));
   writeJunitReport(report, verdict, null, cost);
   if (watch.isOver() || verdict.state === 'violated') return exitCodeOf(verdict, result);

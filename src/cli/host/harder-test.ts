@@ -1,0 +1,43 @@
+/** Suggests a harder test after a run without faults, since a program that passes such a run may still be wrong. */
+import type { HostedRunPlan } from '../../hosted/plan.js';
+import { shellQuoted } from '../../views/words.js';
+
+export type SeenFaults = {
+  /** Whether there was a partition, a pause or a restart. */
+  readonly hasNemesisFired: boolean;
+  /** Whether a node sent messages to a node or service. Latency and loss apply only to these messages. */
+  readonly hasUsedNetwork: boolean;
+};
+
+/** Minimum number of faults that the suggested command should cause. */
+const faultsWanted = 4;
+
+/** Returns the notice, with the command line `words` and faults added. Returns no lines if the run had its faults. */
+export function harderTestLines(
+  words: readonly string[],
+  { nodes, timeLimitMs, rules, nemesis }: Pick<HostedRunPlan, 'nodes' | 'timeLimitMs' | 'rules' | 'nemesis'>,
+  { hasNemesisFired, hasUsedNetwork }: SeenFaults,
+): readonly string[] {
+  const hadDelays = rules.length > 0 && (nodes > 1 || hasUsedNetwork);
+  if (hasNemesisFired || (hadDelays && nemesis.length === 0)) return [];
+  const possible = nemesis.filter((name) => nodes > 1 || name !== 'partition');
+  const faults = possible.length > 0 ? possible : [nodes > 1 ? 'partition' : 'kill'];
+  const added = new Map<string, string>();
+  if (nodes > 1 && !hadDelays) added.set('--latency', '50');
+  added.set('--nemesis', faults.join(','));
+  // Each fault lasts one interval, and the next one follows an interval later.
+  if (timeLimitMs !== null)
+    added.set('--nemesis-interval', String(Math.ceil(timeLimitMs / 100 / (2 * faultsWanted)) / 10));
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const kept = words
+    .slice(0, end)
+    .filter((word, place) => !added.has(word.split('=')[0] ?? '') && !added.has(words[place - 1] ?? ''));
+  const why = possible.length > 0 ? 'the run ended before its first fault' : 'one node cannot be partitioned';
+  return [
+    ...(nemesis.length > 0 ? [`--nemesis had no effect: ${why}`] : []),
+    ...(rules.length > 0 && !hadDelays ? ['--latency and --loss had no effect: they apply only between nodes'] : []),
+    `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
+    `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
+    ...(faults.includes('kill') ? ['a killed node loses its memory, so the program must keep its data on disk'] : []),
+  ];
+}
