@@ -81,9 +81,12 @@ test('nothing of a run is left when another one opens, or when it was left', () 
   });
 });
 
-test('why, on the page of a violation, is about the first decree with two values, and not about the open one', () => {
-  const violation = press({ ...run, overlay: { type: 'violation', index: 0 } }, facts, 'y').state;
-  expect(violation.overlay).toEqual({ type: 'certificate', decree: null, offset: 0 });
+test('why, on the page of a violation, is about its decree, and not about the open one', () => {
+  const seen = { node: null, incarnation: 0, sequence: 0, atMs: 0, text: 'x was chosen' };
+  const violations = [{ property: 'agreement', text: 'two values in decree 3', evidence: [seen, seen] }] as const;
+  const violated = { ...facts, verdict: { ...facts.verdict, violations, violationCount: 1 } };
+  const { state } = press({ ...run, overlay: { type: 'violation', index: 0 } }, violated, 'y');
+  expect(state.overlay).toMatchObject({ type: 'certificate', decree: 3 });
   expect(press(run, facts, 'y').state.overlay).toEqual({ type: 'certificate', decree: 0, offset: 0 });
 });
 
