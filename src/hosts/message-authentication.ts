@@ -2,9 +2,9 @@
  * Authenticates datagrams between hosts with the Poly1305 tag of ChaCha20-Poly1305 (RFC 8439). The content is not
  * encrypted.
  *
- * The fields of an authenticated datagram, with their lengths in bytes: 'PS' 2, version 1, tag 16, start id of the
- * sender 16, number of the datagram 6, start id of the receiver 16, index of the part 1, number of parts 1, and the
- * content. The tag covers everything after it.
+ * An authenticated datagram has these fields: 'PS' (2 bytes), the version (1), the tag (16), the sender's start id
+ * (16), the datagram's number (6), the receiver's start id (16), the index of this part (1), the number of parts (1),
+ * and the content. The tag covers everything after it.
  *
  * - A key and nonce must never be used twice: ChaCha20 derives the Poly1305 key from them, and two datagrams tagged
  *   with one Poly1305 key reveal it. So each process creates a start id of 16 random bytes when it starts. Its own key

@@ -273,8 +273,8 @@ export class AppliedSlots {
 const hexDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
 
 /**
- * Returns the digest of the state in the format of this version. Returns null if its text is missing or is not a
- * snapshot.
+ * Returns the digest that this version of the program computes for a snapshot. Returns null if the snapshot's text is
+ * missing or cannot be parsed.
  */
 function digestInThisVersion(
   app: AppName,

@@ -36,7 +36,8 @@ export function parseScript(
 }
 
 /**
- * Returns the comments between two commands. Consecutive lines with # form a paragraph. All other lines are answers.
+ * Returns the comments between two commands. Consecutive lines with # form a paragraph. Other lines are skipped:
+ * they are the output of the previous command.
  */
 function commentParagraphs(lines: readonly string[]): readonly string[] {
   const found: string[][] = [];

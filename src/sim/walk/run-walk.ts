@@ -247,7 +247,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
   // The cluster may have lost its disks and bootstrapped again. Proposers left over from the old cluster can then block
-  // progress, so the walk checks only the decisions.
+  // progress. So progress is required only if the cluster has never bootstrapped again.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =

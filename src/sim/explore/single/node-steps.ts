@@ -248,8 +248,8 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 
 export type ProposerLearnerSteps = {
   /**
-   * Returns the step that receives the envelope; null if it exceeds the bounds. `place` is the index of the acceptor
-   * that sent the message, or `missingAcceptorIndex`.
+   * Delivers the message `parcel` to a node in `state`. Returns null if the resulting step exceeds the bounds. `place`
+   * is the index of the acceptor that sent the message, or `missingAcceptorIndex`.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
   /** Returns the steps that need no message: timers and crashes. */
