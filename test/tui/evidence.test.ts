@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
+import { headerSentence } from '../../src/tui/frame/header.js';
 import { Store } from '../../src/tui/store.js';
 import { momentExamplesOf } from '../../src/views/moments.js';
 import { feedOf, screenOf, stateAt } from './scene.js';
@@ -34,6 +35,7 @@ test.each(bugs)('n and N walk through all violations of %s, with one count', (bu
     expect(store.state.evidence).toMatchObject({ index, steps: { length: violations.length } });
     expect(store.state.evidence?.steps[index]?.text).toContain(text);
     expect(store.facts.verdict.violationCount).toBe(violations.length);
+    expect(headerSentence(store.state, store.facts).text).toBe(text);
     press('n');
   }
   press('N');

@@ -262,7 +262,7 @@ export function headerSentence(state: State, facts: RunFacts): HeaderSentence {
 
 function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
-  const [violation] = verdict.violations;
+  const violation = verdict.violations[state.evidence?.index ?? 0];
   if (violation !== undefined) return { text: violation.text, look: looks.bad, isUrgent: true };
   if (state.screen === 'opening') return { text: 'Starting the run...', look: looks.dim, isUrgent: false };
   if (state.screen === 'closing') {
