@@ -197,6 +197,8 @@ test.each([
   ['difference between proposal number and value', 'What does "value" mean?'],
   ['what is a value', 'What does "value" mean?'],
   ['does anyone use this in real life', 'Is Paxos used anywhere?'],
+  ['who takes part and what job does each have', 'What do proposers, acceptors and learners do?'],
+  ['two computers suggest different things at once', 'Two proposers want different values. Who wins?'],
   ['how do I start', 'Ten minutes: what Paxos promises'],
   [
     'how is this different from postgres primary and replica',
