@@ -74,7 +74,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a headless run. If you timed your faults at one speed, use it here too, so they hit the same steps.',
+      'Speed of a headless run. Timed faults may hit other steps of the protocol if this speed differs from "pace".',
     ),
     'full',
   ),

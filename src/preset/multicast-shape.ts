@@ -130,7 +130,7 @@ export const multicastShape = sectionShape({
       acceptors: nodeCountShape('acceptors'),
       learners: nodeCountShape('learners'),
     }),
-    'Nodes of the protocol, one process each: p1, p2, a1 and so on.',
+    'Number of nodes in each role. Each node (p1, p2, a1 and so on) runs in its own process.',
   ),
   values: v.optional(
     describe(

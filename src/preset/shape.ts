@@ -46,7 +46,7 @@ export const singleDecreeShape = sectionShape({
       acceptors: nodeCountShape('acceptors'),
       learners: nodeCountShape('learners'),
     }),
-    'Nodes of the protocol, one process each.',
+    'Number of nodes in each role. Each node runs in its own process.',
   ),
   clients: describe(
     v.pipe(

@@ -88,9 +88,9 @@ test.each<readonly [words: string, sentence: string]>([
     '--only safe-at is not checked with --log; choose from agreement, promise-monotone, ' +
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
-  ['explore --log --learners 1', '--learners has no effect with --log: every replica learns'],
-  ['explore --log --loss', '--loss has no effect with --log, which already covers lost and duplicated messages'],
-  ['explore --log --timers 1', '--timers has no effect with --log, which already covers resent messages'],
+  ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
+  ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
+  ['explore --log --timers 1', 'leave out --timers: a replicated log is always explored with resent messages'],
   [
     'explore --quirk unites-runs',
     '--quirk unites-runs is a bug of the atomic broadcast, which explore does not cover; see paxos-tui gallery unites-runs',

@@ -59,7 +59,7 @@ describe('a scenario', () => {
     const played = await runHere('scenario', '--quiet', bare);
     expect(played).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the file has no answer for 2 of 2 commands'),
+      stderr: expect.stringContaining('the file has no expected output for 2 of 2 commands'),
     });
     expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ answers added\n$/);
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');

@@ -70,7 +70,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: nothing to shrink, every property held \(a missing decision cannot be shrunk\)\n/,
+      /^seed 1: nothing to shrink, every property held \(only safety violations can be shrunk\)\n/,
     );
   });
 
@@ -78,7 +78,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("the simulation adds --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("this run uses --set 'clients.0.lanes=[[hello]]'");
     expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 live replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');

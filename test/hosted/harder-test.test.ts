@@ -19,7 +19,7 @@ test('a nemesis that never fired is named, and no option is repeated', () => {
 test('network faults do not test a single node', () => {
   const words = 'host --latency 9 --nemesis partition'.split(' ');
   expect(harderTestLines(words, { ...calm, nodes: 1, rules, nemesis: ['partition'] }, seen)).toEqual([
-    '--nemesis had no effect: one node cannot be partitioned',
+    '--nemesis had no effect: a partition needs at least two nodes',
     '--latency and --loss had no effect: they apply only between nodes',
     'this run had no faults and no delays. For a harder test, run:',
     '  paxos-tui host --latency 9 --nemesis kill --nemesis-interval 0.5',

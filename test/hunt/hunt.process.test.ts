@@ -102,7 +102,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
 
 test('a short search says that it was short', async () => {
   const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
-  expect(stderr).toMatch(/these are few schedules, .* --time-limit 2\n/);
+  expect(stderr).toMatch(/can take thousands of schedules; .* --time-limit 2\n/);
   expect(code).toBe(0);
 });
 

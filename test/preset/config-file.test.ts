@@ -108,7 +108,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'an id in one line alone',
     config.replace('localhost 21001', '1 localhost 21001'),
     1,
-    ':2: give an id on every line or on none; line 1 has none',
+    ':2: only some lines have an id (compare line 1); give an id on every line or on none',
   ],
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];

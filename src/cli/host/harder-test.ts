@@ -32,7 +32,7 @@ export function harderTestLines(
   const kept = words
     .slice(0, end)
     .filter((word, place) => !added.has(word.split('=')[0] ?? '') && !added.has(words[place - 1] ?? ''));
-  const why = possible.length > 0 ? 'the run ended before its first fault' : 'one node cannot be partitioned';
+  const why = possible.length > 0 ? 'the run ended before its first fault' : 'a partition needs at least two nodes';
   return [
     ...(nemesis.length > 0 ? [`--nemesis had no effect: ${why}`] : []),
     ...(rules.length > 0 && !hadDelays ? ['--latency and --loss had no effect: they apply only between nodes'] : []),

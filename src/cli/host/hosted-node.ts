@@ -250,9 +250,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
     `wrote ${file}, which starts a node. Try it: npx paxos-tui host --bin ${shellQuoted([program])} -w lin-kv\n`,
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
-    printNotice(
-      `${disk} keeps data between runs, so a checker would see values that nobody wrote; use a relative path`,
-    );
+    printNotice(`${disk} keeps data between runs, so old values would look like violations; use a relative path`);
   }
   return exitCodes.success;
 }

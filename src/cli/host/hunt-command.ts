@@ -46,7 +46,7 @@ export function addHuntCommand(
     .addOption(createConsistencyOption())
     .option(
       '--time-limit <seconds>',
-      'how long to search; shortening may take as long again, or 60 s',
+      'how long to search; shortening a failing schedule gets the same time, but at least 60 s',
       parseSeconds,
       60,
     )

@@ -134,7 +134,7 @@ async function search(
   process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
-    printNotice(`these are few schedules, and a rare bug can need thousands: to search longer, use ${longer}`);
+    printNotice(`finding a rare bug can take thousands of schedules; to search longer, use ${longer}`);
   }
   return exitCodes.success;
 }

@@ -72,12 +72,13 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
 
 function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[]): Exploration['subject'] | string {
   const { acceptors = 5, proposers, rounds, crash, slots = 1, catchUp = 1, only } = options;
-  if (options.learners !== undefined) return '--learners has no effect with --log: every replica learns';
+  if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `${name} has no effect with --log, which already covers lost and duplicated messages`;
+    return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
-  if (options.timers !== undefined) return '--timers has no effect with --log, which already covers resent messages';
+  if (options.timers !== undefined)
+    return 'leave out --timers: a replicated log is always explored with resent messages';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],

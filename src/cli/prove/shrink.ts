@@ -69,7 +69,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: nothing to shrink, every property held (a missing decision cannot be shrunk)\n` +
+    `seed ${seed}: nothing to shrink, every property held (only safety violations can be shrunk)\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;

@@ -89,7 +89,7 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `${nameOrPath}: its clients wait for typed input, so the simulation adds --set ${shellQuoted([suggestedOverride])}`,
+    `${nameOrPath}: the clients have nothing to send, so this run uses --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }

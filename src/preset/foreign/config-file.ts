@@ -92,7 +92,7 @@ function replicaLineMistake(
   const { host, port, id } = replica;
   const [first] = before;
   if (first !== undefined && (first.id === null) !== (id === null)) {
-    return `give an id on every line or on none; line ${first.lineNumber} has ${first.id ?? 'none'}`;
+    return `only some lines have an id (compare line ${first.lineNumber}); give an id on every line or on none`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
     // If several lines name a remote host, only the first of them is reported.
