@@ -180,7 +180,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
 /** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
-    ? 'a report is missing, and another report depends on it'
+    ? 'a trace record is missing, and another record depends on it'
     : `some trace records are missing, and ${waiting} other records depend on them`;
 
 /** Maximum length of a text in a sentence. Longer ones are cut. */

@@ -172,7 +172,7 @@ describe('lost reports', () => {
     const ofP0 = script.records.filter((record) => record.node === p0) as StepRecord[];
     expect(verdictOf(without(script, asked, ...ofP0))).toMatchObject({
       state: 'unknown',
-      unknown: ['no record shows who submitted x in decree 0'],
+      unknown: ['no trace record shows who submitted x in decree 0'],
     });
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });

@@ -110,7 +110,9 @@ describe('one process that ends is one process that ends', () => {
     first?.kill('SIGKILL');
     await first?.exit;
     const again = course.start('acceptor', 1);
-    await again.says(/^acceptor 1: ignores a message of p\d: its run knows acceptor 1 with another disk/m);
+    await again.says(
+      /^acceptor 1: ignores a message of p\d: acceptor 1 does not vote, as the configuration lists a different disk/m,
+    );
     client.write('2\n');
     await learner.lines(2);
     expect(learner.out()).toBe('1\n2\n');

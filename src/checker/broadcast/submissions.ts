@@ -121,7 +121,7 @@ export class SubmittedValues {
    */
   isSubmitterUnknown(value: string, where: string): boolean {
     if (!this.#wasClientKilled) return false;
-    const reason = `no record shows who submitted ${quoteBytes(value)} ${where}`;
+    const reason = `no trace record shows who submitted ${quoteBytes(value)} ${where}`;
     if (this.unknownReasons.size < unknownReasonsMax) this.unknownReasons.add(reason);
     return true;
   }

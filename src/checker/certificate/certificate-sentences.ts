@@ -173,7 +173,7 @@ function callSentence(
 ): string {
   const what = certificateNames.operation(operation);
   return call === null
-    ? `No record shows which client ${certificateNames.callVerb} ${what}.`
+    ? `No trace record shows which client ${certificateNames.callVerb} ${what}.`
     : `${certificateNames.clientLabel(call.client)} ${certificateNames.callVerb} ${what} at ${secondsText(call.atMs)}.`;
 }
 
@@ -189,9 +189,9 @@ function submissionSentence(
       : `the request of ${nodeLabel(request.client)} reached ${nodeLabel(request.proposer)} ` +
         `at ${secondsText(request.atMs)}`;
   if (submission === null)
-    return `No record shows which client proposed ${value}${arrival === '' ? '' : `, but ${arrival}`}.`;
+    return `No trace record shows which client proposed ${value}${arrival === '' ? '' : `, but ${arrival}`}.`;
   const proposed = `${nodeLabel(submission.client)} proposed ${value} at ${secondsText(submission.atMs)}`;
-  return `${proposed}${arrival === '' ? '; no record shows that its request arrived' : `; ${arrival}`}.`;
+  return `${proposed}${arrival === '' ? '; no trace record shows that its request arrived' : `; ${arrival}`}.`;
 }
 
 function proposalSentence(
@@ -212,7 +212,7 @@ function proposalSentence(
     if (promises.length === 0) {
       return commands === undefined
         ? `${opening} ${who} without a promise.`
-        : `${opening} ${who}; no record shows which promises the leader had received.`;
+        : `${opening} ${who}; no trace record shows which promises the leader had received.`;
     }
     const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it could propose any value';
     const free = silent ? `which reported no value, ${freedom}` : `although ${reports(promises)}`;

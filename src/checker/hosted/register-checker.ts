@@ -129,7 +129,7 @@ type NodeLabel = (node: NodeId) => string;
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
-  if (culprit === undefined) return `no order of the operations on key ${key} explains their results`;
+  if (culprit === undefined) return `the results on key ${key} are impossible in any valid order of the operations`;
   const { client, callIndex } = culprit.operation;
   const what = `${label(client)} ${describeResult(culprit)} key ${key}`;
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
@@ -156,7 +156,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null
-    ? `${what}, but no order of the operations explains this`
+    ? `${what}, which is impossible in any valid order of the operations`
     : `${what}, which nobody had written in this run`;
 }
 

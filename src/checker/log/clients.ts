@@ -179,7 +179,7 @@ export class ClientChecker {
     // different disk on a joining node. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains ${now}, but the client had already used its sequence number for ${then}`;
+    const text = `slot ${slot} contains ${now}, but the client had used the same sequence number for ${then}`;
     const first = evidence(origin, `request ${session}.${sequence} was ${then}`);
     this.violations.addViolation(
       'validity',
@@ -269,7 +269,8 @@ export class ClientChecker {
     const [first] = served;
     if (results.includes(null) || first === undefined) {
       this.#addUnknownReason(
-        `a read by ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
+        `a read by ${this.violations.label(asked.client)} cannot be checked: ` +
+          'no trace record shows which state was read',
       );
       return;
     }
@@ -287,7 +288,8 @@ export class ClientChecker {
     this.#forget(asked);
     if (finding === 'unknown') {
       this.#addUnknownReason(
-        `a read by ${this.violations.label(asked.client)} cannot be checked: no record shows the state that it read`,
+        `a read by ${this.violations.label(asked.client)} cannot be checked: ` +
+          'no trace record shows which state was read',
       );
     }
   }
@@ -310,7 +312,7 @@ export class ClientChecker {
     if (isUntold || this.replay.lacksValues()) {
       if (isOver)
         this.#addUnknownReason(
-          `an answer to ${label} cannot be checked: no record shows which slot or state it came from`,
+          `an answer to ${label} cannot be checked: no trace record shows which slot or state it came from`,
         );
       return;
     }
@@ -326,8 +328,8 @@ export class ClientChecker {
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
       this.#addUnknownReason(
-        `an answer to ${this.violations.label(asked.client)} cannot be checked: no ` +
-          'record shows which slot or state it came from',
+        `an answer to ${this.violations.label(asked.client)} cannot be checked: ` +
+          'no trace record shows which slot or state it came from',
       );
       this.#forget(asked);
       return;
@@ -339,7 +341,7 @@ export class ClientChecker {
     this.onUnreportedCall(command.operation);
     const isLost = this.#lossySessions.has(command.session) || !this.#isKnown(command.session);
     if (isLost && this.#lossySessions.size > 0) {
-      this.#addUnknownReason(`no record shows who invoked ${command.operation} in slot ${slot}`);
+      this.#addUnknownReason(`no trace record shows who invoked ${command.operation} in slot ${slot}`);
       return;
     }
     const text = `slot ${slot} contains ${command.operation}, which no client invoked`;

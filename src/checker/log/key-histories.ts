@@ -142,8 +142,8 @@ export class KeyHistories {
 
   #charge(key: string, event: HistoryEvent, origin: EvidenceRecord): void {
     const result = event.type === 'answer' ? shortenedText(event.result) : '';
-    const text = `no order of the operations on ${key} explains the answer "${result}"`;
-    const first = evidence(origin, `the earlier operations on ${key} still had a valid order`);
+    const text = `the answer "${result}" is impossible in any valid order of the operations on ${key}`;
+    const first = evidence(origin, `before this answer, the operations on ${key} were linearizable`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',

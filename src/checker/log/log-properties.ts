@@ -85,7 +85,7 @@ export class LogProperties {
       const text = `${label} restarts at slot ${held.snapshotBelow}, but ${known}`;
       const first = evidence(
         origin,
-        `no record shows that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
+        `no trace record shows that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
       );
       this.violations.addMissingEvent(
         'total-order',
@@ -194,7 +194,7 @@ export class LogProperties {
     const text =
       `${label} compacts the slots below ${slot}, but its snapshot covers ` +
       `only those below ${acceptor.snapshotBelow}`;
-    const first = evidence(origin, `no record shows that ${label} had a snapshot of the slots below ${slot}`);
+    const first = evidence(origin, `no trace record shows that ${label} had a snapshot of the slots below ${slot}`);
     this.violations.addMissingEvent(
       'snapshot-keeps-slots',
       text,

@@ -137,7 +137,7 @@ export class PromiseCrossCheck {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
     const ballotText = this.violations.ballotText(ballot);
     const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
-    const first = evidence(origin, `no record shows that ${whose} promised ${ballotText}`);
+    const first = evidence(origin, `no trace record shows that ${whose} promised ${ballotText}`);
     this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
   }
 }

@@ -207,7 +207,7 @@ export class SlotRunChecker {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
     if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
-    const text = `no record shows what ${this.violations.label(node)} did before incarnation ${incarnation}`;
+    const text = `no trace record shows what ${this.violations.label(node)} did before incarnation ${incarnation}`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

@@ -200,7 +200,7 @@ function judgePromiseReport(
     violations.addMissingEvent(
       'safe-at',
       text,
-      evidence(record, `no record shows that ${label} accepted this proposal`),
+      evidence(record, `no trace record shows that ${label} accepted this proposal`),
       sent,
     );
   }
@@ -292,7 +292,7 @@ function judgeVoteSent(
     if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
     const label = violations.label(record.node);
     const text = `${label} votes for ${violations.ballotText(ballot)} in slot ${slot} without having accepted it`;
-    const before = evidence(record, `no record shows that ${label} accepted this proposal`);
+    const before = evidence(record, `no trace record shows that ${label} accepted this proposal`);
     const after = evidence(record, `${label} voted for ${violations.ballotText(ballot)} in slot ${slot}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;

@@ -235,7 +235,7 @@ export function judgeVote(
   const accepted = history.acceptors.get(node)?.accepted ?? null;
   const first =
     accepted === null
-      ? evidence(origin, `no record shows that ${violations.label(node)} accepted a proposal`)
+      ? evidence(origin, `no trace record shows that ${violations.label(node)} accepted a proposal`)
       : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.ballotText(accepted.value.ballot)}`);
   const text = `${violations.label(node)} votes for ${what} without having accepted it`;
   violations.addMissingEvent(
@@ -361,7 +361,7 @@ const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: Evid
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `no record shows that ${labelOfOrigin(violations, origin)} stored a promise`);
+  evidence(origin, `no trace record shows that ${labelOfOrigin(violations, origin)} stored a promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

@@ -329,7 +329,7 @@ export class ValidityChecker {
     if (history.untraceableValues.has(value)) {
       if (this.#unproven.size >= untraceableValuesMax) return;
       this.changeCount++;
-      this.#unproven.set(`${decree} ${value}`, `no record shows who submitted ${value} in decree ${decree}`);
+      this.#unproven.set(`${decree} ${value}`, `no trace record shows who submitted ${value} in decree ${decree}`);
       return;
     }
     const text = `${value} is ${what} in decree ${decree}, but no client submitted it`;

@@ -89,7 +89,7 @@ function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]):
 export function startStatusReports(acceptor: Acceptor, effects: Effect[]): void {
   const { self, acceptorsMax } = acceptor;
   if (!mayBeMember(self, acceptorsMax)) {
-    const reason = `there are acceptors 1 to ${acceptorsMax}, so acceptor ${idInGroup(self)} does not take part`;
+    const reason = `acceptor ids must be 1 to ${acceptorsMax}, so acceptor ${idInGroup(self)} does not take part`;
     effects.push({ type: 'ignored', from: self, reason });
     return;
   }

@@ -170,7 +170,7 @@ function addUserRequest(client: LogClient, text: string, replica: NodeId | null)
   const forbiddenCharacters = client.options.app === 'chat' ? /[^\P{Cc}\t]|\p{Surrogate}/gu : /[\p{Cc}\p{Surrogate}]/gu;
   const operation = asChatMessage(client, withNodeNumbers(text.replace(forbiddenCharacters, ' ').trim()));
   const refusal = (reason: string): Effect[] => [{ type: 'ignored', from: client.options.self, reason }];
-  if (operation === '') return refusal('an operation has at least one character');
+  if (operation === '') return refusal('the operation is empty');
   if (operation.length > operationLengthMax) {
     return refusal(`the operation is too long: ${operation.length} characters, but the limit is ${operationLengthMax}`);
   }

@@ -142,9 +142,9 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
  * names a configuration, `status` is added, and `accepted` and `join` are missing.
  */
 export const broadcastMessageSyntaxes: readonly string[] = [
-  'prepare BALLOT from slot N under configuration N of a1 a2#2 a3',
+  'prepare BALLOT from slot N under configuration N of ACCEPTOR ACCEPTOR ...',
   ...logMessageSyntaxes.filter((form) => !/^(prepare|accepted|join)\b/.test(form)),
-  'status configuration N of a1 a2#2 a3 in force',
+  'status configuration N of ACCEPTOR ACCEPTOR ... in force',
 ];
 
 type NodesByName = ReadonlyMap<string, NodeId>;

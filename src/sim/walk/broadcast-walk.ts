@@ -65,7 +65,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
       walk.deliverAll({ isDelivered: isHeard });
     }
     const cutOff = far.length === 0 ? '' : ` without ${processNamesOf(far)}`;
-    const reached = isToFew ? `, and its configuration can reach ${processNamesOf(few)}` : '';
+    const reached = isToFew ? `, and can send its configuration only to ${processNamesOf(few)}` : '';
     const state = isWiped ? 'has lost its disk' : 'is running';
     walk.stepDescriptions.push(`${node.name} looks for acceptors${cutOff}${reached}; ${each.name} ${state}`);
   }

@@ -103,7 +103,7 @@ export class QuickChecker {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
-      const text = `a replica restarts with only the slots below ${applied}, but had executed those below`;
+      const text = `a replica restarts at slot ${applied}, but had already executed all slots below`;
       if (applied < claimed) return { text: `${text} ${claimed}`, slot: applied };
     }
     for (const effect of effects) {
@@ -154,7 +154,7 @@ export class QuickChecker {
         return this.#recordResponse(effect);
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
-        const text = `a read sees only the slots below ${effect.index}, but commands below slot ${floor} were answered`;
+        const text = `a read sees only the slots below ${effect.index}, but should see those below ${floor}`;
         return effect.index < floor ? { text, slot: effect.index } : null;
       }
       case 'send': {

@@ -199,7 +199,7 @@ describe('what is wrong or missing is shown as it is', () => {
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
         'Ballot 4.p1: its proposal is missing from the trace.',
-        'No record shows which client proposed z.',
+        'No trace record shows which client proposed z.',
       ]),
     );
   });

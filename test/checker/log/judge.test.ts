@@ -433,7 +433,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a number that was used comes again with another operation',
     levels: ['steps'],
-    text: 'slot 1 contains put a 7, but the client had already used its sequence number for put a 1',
+    text: 'slot 1 contains put a 7, but the client had used the same sequence number for put a 1',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

@@ -58,7 +58,7 @@ describe('without faults', () => {
       events: 99_999,
     });
     expect(cluster.opinion.linesAt(learner(1))).toEqual([...values, 'last']);
-    expect(cluster.opinion.refusals).toEqual(['a value has at most 15978 characters here, this one has 16000']);
+    expect(cluster.opinion.refusals).toEqual(['the value is too long: 16000 characters, but the limit is 15978']);
   });
 
   test('off loopback no message is so long that a network would cut it', () => {
@@ -89,7 +89,7 @@ describe('without faults', () => {
     kill(cluster, acceptor(1), acceptor(2));
     runFor(cluster, 3_000);
     expect(told(cluster)).toBe(0);
-    expect(cluster.opinion.refusals).toEqual(['there are acceptors 1 to 3, so acceptor 4 does not take part']);
+    expect(cluster.opinion.refusals).toEqual(['acceptor ids must be 1 to 3, so acceptor 4 does not take part']);
     start(cluster, acceptor(2));
     runToLearned(cluster, both);
   });
@@ -131,7 +131,7 @@ describe('late and restarted nodes', () => {
     kill(cluster, acceptor(2));
     start(cluster, acceptor(2));
     runToLearned(cluster, both);
-    expect(cluster.opinion.refusals).toEqual(['its run knows acceptor 2 with another disk, so this one does not vote']);
+    expect(cluster.opinion.refusals).toEqual(['acceptor 2 does not vote, as the configuration lists a different disk']);
     // Two memories are lost of three: nothing can be decided any more, and nothing wrong is.
     kill(cluster, acceptor(3));
     start(cluster, acceptor(3));

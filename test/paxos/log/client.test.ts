@@ -237,7 +237,7 @@ test('a lane ends the session once the others have nothing left to ask', () => {
 });
 
 test.each([
-  ['an empty operation', '  ', 'an operation has at least one character'],
+  ['an empty operation', '  ', 'the operation is empty'],
   ['too long an operation', 'x'.repeat(15_901), 'the operation is too long: 15901 characters, but the limit is 15900'],
 ])('%s is refused', (_what, operation, reason) => {
   const stand = new ClientStand({});
