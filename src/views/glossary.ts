@@ -88,7 +88,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      "A proposer's request in phase 2 to accept (vote for) a value, which an acceptor does unless it has promised a " +
+      "A proposer's request in phase 2 to accept (vote for) a value; an acceptor grants it unless it has promised a " +
       'higher ballot. The value must be the one that the promises reported with the highest ballot, or any value ' +
       'if they reported none.',
     screenLocation: 'node table, column accepted',

@@ -250,7 +250,7 @@ export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFor
 // Texts for refused and ignored messages.
 
 export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
-  if (reason === 'not the disk of that seat') return 'its sender has another disk than before';
+  if (reason === 'not the disk of that seat') return 'its sender now has a different disk';
   if (reason !== 'other version') return reason;
   return `${reason}${found === undefined ? '' : ` (${found})`}, so start all nodes with the same version of paxos-tui`;
 }

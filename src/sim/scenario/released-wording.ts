@@ -15,7 +15,8 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   ['has a disk that lies', 'has a lying disk'],
-  ['not the disk of that seat', 'its sender has another disk than before'],
+  ['not the disk of that seat', 'its sender now has a different disk'],
+  ['its sender has another disk than before', 'its sender now has a different disk'],
   [', not the disk of its seat', ', not the disk that the cluster knows'],
   [
     'asked to vote, but this disk is not the one that the seat is known by',

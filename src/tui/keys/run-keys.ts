@@ -89,7 +89,7 @@ export const runKeys: KeySection = {
     {
       keys: 'b',
       hint: 'load',
-      label: 'start or stop a load, in which all clients keep sending operations (replicated log only)',
+      label: 'start or stop generating load: all clients keep sending operations (replicated log only)',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
     },

@@ -84,7 +84,7 @@ const diagramHelp: readonly HelpLine[] = [
   { keys: '▷ ✕', text: 'diagram: a message in flight; a message that was lost or refused', hint: 'arrows' },
   {
     keys: '○',
-    text: 'diagram, last line: a node that is waiting for a timer, and the longest that it may have to wait',
+    text: 'diagram, last line: a node that is waiting for a timer, and the maximum time until the timer fires',
   },
   { keys: '░ ┊', text: 'diagram: a node that is down; a node that is paused' },
   { keys: '═══', text: 'diagram: a value was chosen, or the leader changed' },
@@ -114,8 +114,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'known, top',
     text:
-      'broadcast: two slot numbers; the acceptor knows all decisions below "known", and has accepted nothing at or ' +
-      'above "top"',
+      'broadcast: an acceptor knows the decisions for all slots below "known", and has accepted nothing from slot ' +
+      '"top" on',
   },
   { keys: 'same order', text: 'course check: all learners print the same lines in the same order' },
   { keys: 'only proposed', text: 'course check: learners print only what was submitted, and nothing twice' },

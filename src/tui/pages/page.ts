@@ -139,7 +139,7 @@ function violationPage(facts: RunFacts, index: number): Page {
         ? [pageRow('decided', 'press y to see how the value was decided, or to compare the two values')]
         : []),
       ...(violationCount > violations.length
-        ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more, which are only counted`)]
+        ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more (no details were kept)`)]
         : []),
     ],
   };
@@ -341,7 +341,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
     ),
     ...(adoptedFrom === null
       ? []
-      : [slotPageRow('', `value taken from ballot ${formatBallotIn(facts, adoptedFrom)}, which may have decided it`)]),
+      : [slotPageRow('', `value from ballot ${formatBallotIn(facts, adoptedFrom)}, where it may have been chosen`)]),
     ...valueLines(value, digest, facts),
   ];
 }

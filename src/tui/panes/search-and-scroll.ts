@@ -142,8 +142,8 @@ function reportNotFound(store: Store, pane: LivePane, direction: Direction, how:
 function showFoundEvent(store: Store, event: number, choose: () => void): void {
   store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
   choose();
-  const where = `Found in event ${formatThousands(event)}`;
-  const text = `${where}, now shown. Press n or N for more, or E for the present.`;
+  const where = `Jumped to a match at event ${formatThousands(event)}`;
+  const text = `${where}. Press n or N for more, or E for the present.`;
   store.dispatch({ type: 'say', text, tone: 'info' });
 }
 

@@ -156,7 +156,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${self} does not know the decision, and can only tell ${who} how ${self} last voted. A vote is not a decision.`,
+      `${self} does not know the decision, so ${who} gets only ${self}'s last vote. A vote is not a decision.`,
       ...inquiry,
     ];
   }

@@ -180,7 +180,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     planText: ({ crash }, label) =>
       crash === null
         ? `no crash of ${label}`
-        : `a crash of ${label} at ${crash.point} of ${crash.on} number ${crash.nth}`,
+        : `a crash of ${label} at ${crash.on} number ${crash.nth} (${crash.point})`,
     nodeTableText: 'will crash',
     panelLines: [
       [

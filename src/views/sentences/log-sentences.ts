@@ -101,10 +101,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const { pvalues, part, from } = message;
       if (part > 0) return resent;
       const ballot = ballotText(message.ballot);
-      const accepted = pvalues.length === 0 ? 'nothing' : formatSlots(pvalues.map(({ slot }) => slot));
+      const accepted =
+        pvalues.length === 0
+          ? `nothing from slot ${from} on`
+          : `values in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
       const leader = nodeOfMemberId(message.ballot.node);
       const what = leader === node ? `its own ${ballot}` : `${ballot} to ${label(leader)}`;
-      return once('promises', ballot, `promises ${what}; from slot ${from} on, it had accepted ${accepted}`);
+      return once('promises', ballot, `promises ${what}; had accepted ${accepted}`);
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];

@@ -32,7 +32,7 @@ test('tells who leads and why, in the order in which it comes about', () => {
     /^p\d asks which acceptors are running, and whether they hear a leader$/,
     /^p\d asks a1, a2, a3 to store the list of this run's acceptors/,
     /^p\d prepares \d+\.p\d: asks for promises for all slots from 0 on \(phase 1\)$/,
-    /^a\d promises \d+\.p\d to p\d; from slot 0 on, it had accepted nothing$/,
+    /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
     /^p\d leads at \d+\.p\d from slot 0 on: a\d, a\d(, a\d)? promised; from now on each value needs only phase 2$/,
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
