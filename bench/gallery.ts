@@ -87,7 +87,7 @@ The cluster and the faults of these schedules are chosen so that the wrong rule 
   the number of seeds until two values are decided.
   Each figure is the median of ${beginnings.length} searches, which begin at the seeds ${beginnings.join(', ')}, and
   try at most ${seedsMax} seeds each.
-- *Shrunk to* says how many commands are left when the shrinker reduces the first failing seed to a scenario, and
+- *Shrunk to* is the number of steps in the scenario that the shrinker makes from the first failing run. It also says
   which property the scenario violates.
 
 ## Single decrees
