@@ -11,7 +11,7 @@ Examples:
   paxos-tui ask may a restarted proposer reuse its ballot
   paxos-tui ask 2                        show the second question step by step
   paxos-tui ask 2 --without-rule         the same run with the rule broken
-  paxos-tui ask 45 --without-rule 3      break the third rule of the answer
+  paxos-tui ask 45 --without-rule 3      break the third of its several rules
 
 With --headless the answers are printed.
 `;
