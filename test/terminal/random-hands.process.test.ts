@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import stringWidth from 'string-width';
 import { afterAll, expect, test, vi } from 'vitest';
+import { exitCodes } from '../../src/cli/exit-codes.js';
 import { seededRandom } from '../../src/faults/random.js';
 import { expectRestored, openInShell, type Terminal } from './terminal.js';
 
@@ -137,6 +138,8 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
     const hasQuit = await expectAnswer(terminal, checkedRows[answersMs.length % 2] ?? 0);
     answersMs.push(Math.round(performance.now() - askedAt));
     if (!hasQuit) continue;
+    // A crash restores the terminal, too, so only the exit code tells it from a key that quits.
+    expect(await terminal.exited, terminal.screen().join('\n')).not.toBe(exitCodes.fatalError);
     expectRestored(terminal);
     terminal = await open();
   }
