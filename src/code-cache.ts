@@ -36,7 +36,9 @@ export function runCached(name: string): void {
   // would slow down the start of whichever came second by half.
   const cacheFile = cacheFileOf(process.argv.includes('--headless') ? `${name}-headless` : name);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
-  const script = new Script(readFileSync(file, 'utf8'), { filename: file, ...(cachedData && { cachedData }) });
+  // The bundle is pure ASCII. Decoding it as UTF-8 would take 10 ms longer.
+  const source = readFileSync(file, 'latin1');
+  const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) });
   const storedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
   if (cacheFile !== null) saveCacheAfterStartup(script, cacheFile, storedBytes);
   script.runInThisContext()(require, pathToFileURL(file).href);

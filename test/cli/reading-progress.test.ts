@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readingProgressText } from '../../src/cli/recordings/record-file.js';
+import { readingProgressText } from '../../src/cli/recordings/read-with-progress.js';
 
 test('a recording on its way says how much is read, and how long the rest will take', () => {
   expect(readingProgressText(250_000_000, 1_000_000_000, 10_000)).toBe(

@@ -26,7 +26,7 @@ import {
 } from './check-report.js';
 import { RunCostFold } from '../../views/run-cost.js';
 import { exitCodes } from '../exit-codes.js';
-import { readWithProgress } from './record-file.js';
+import { readWithProgress } from './read-with-progress.js';
 import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 

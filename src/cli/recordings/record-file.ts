@@ -1,6 +1,6 @@
 /**
- * Writes the output files that the command line names, and reads recordings. Paths are checked before a run starts, and
- * incomplete files are reported.
+ * Writes the output files that the command line names. Paths are checked before a run starts, and incomplete files are
+ * reported.
  */
 import { accessSync, constants, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -11,9 +11,6 @@ import { writeWholeLines } from '../../schema/line-file.js';
 import { exitCodes } from '../exit-codes.js';
 import { errorReason } from '../../schema/system-reason.js';
 import { exitWithUsageError, printNotice } from '../say.js';
-import { formatThousands } from '../../views/words.js';
-import { streamRecording, type RecordingSummary, keepHeapSmall } from '../../recording/read.js';
-import { createProgressLine } from '../progress-line.js';
 
 /** Returns why `file` cannot be written, or null. An existing file is accepted, and replaced later. */
 export function whyNotWritable(option: string, file: string | undefined): string | null {
@@ -67,42 +64,4 @@ export function* recordingChunks(records: readonly TraceRecord[]): Generator<str
     const lines = records.slice(from, from + portion).map((record) => `${recordingLine(record)}\n`);
     yield lines.join('');
   }
-}
-
-// Reads a recording record by record and shows its progress.
-
-const plainLineIntervalMs = 10_000;
-const progressBarLength = 12;
-
-/**
- * Reads a recording and shows the progress. `onRecord` returns null to continue. To stop, it returns a reason, which
- * the error message puts after the path. Set `isShown` to false if the terminal shows the records instead. After each
- * chunk, reading pauses until the promise of `onChunk` has resolved.
- */
-export async function readWithProgress(
-  file: string,
-  onRecord: (record: TraceRecord) => string | null,
-  { isShown = true, onChunk }: { readonly isShown?: boolean; readonly onChunk?: () => Promise<void> } = {},
-): Promise<RecordingSummary> {
-  keepHeapSmall();
-  const progress = createProgressLine(process.stderr, () => performance.now(), plainLineIntervalMs);
-  const heard = await streamRecording(file, onRecord, (read, bytes) => {
-    if (isShown) progress.show((elapsedMs) => readingProgressText(read, bytes, elapsedMs));
-    return onChunk?.();
-  });
-  if (isShown) progress.clear();
-  return heard;
-}
-
-/** Returns the text of the line after `elapsedMs`. This is a pure function, so that tests can call it. */
-export function readingProgressText(read: number, bytes: number, elapsedMs: number): string {
-  const share = bytes === 0 ? 0 : Math.min(read / bytes, 1);
-  const filled = Math.floor(progressBarLength * share);
-  const seconds = Math.max(elapsedMs, 1) / 1000;
-  const megabytes = (size: number): string => formatThousands(Math.round(size / 1_000_000));
-  return [
-    `[${'#'.repeat(filled)}${'-'.repeat(progressBarLength - filled)}] ` +
-      `${megabytes(read)} of ${megabytes(bytes)} MB read`,
-    ...(read > 0 && read < bytes ? [`${formatThousands(Math.ceil((seconds * (bytes - read)) / read))} s left`] : []),
-  ].join(', ');
 }

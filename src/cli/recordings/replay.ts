@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import type { ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { reportResult } from '../run/attach.js';
 import { watchSession } from '../run/watch.js';
-import { readWithProgress } from './record-file.js';
+import { readWithProgress } from './read-with-progress.js';
 
 export async function replayRecording(
   file: string,

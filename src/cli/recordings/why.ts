@@ -9,7 +9,7 @@ import { firstDecree } from '../../schema/preset.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
 import { printable } from '../../views/printable.js';
 import { exitCodes } from '../exit-codes.js';
-import { readWithProgress } from './record-file.js';
+import { readWithProgress } from './read-with-progress.js';
 import { exitWithUsageError, printNotice } from '../say.js';
 import { type DecisionReport, formatDecisionReport, reportColumns } from './why-lines.js';
 
