@@ -161,9 +161,9 @@ function allLearnedText(view: ClusterView): string {
   const { submittedCount = 0, orderedLineCount = 0, hasLearnedLines = true } = view.learnedValues ?? {};
   if (!hasLearnedLines)
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
-  const lost = submittedCount - orderedLineCount;
-  const gone = lost === 0 ? '' : `, except ${formatQuantity(lost, 'value')} from clients that exited`;
-  return `${labels} learned all ${formatQuantity(submittedCount, 'submitted value')}, in the same order${gone}`;
+  const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
+  if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
+  return `${labels} learned ${orderedLineCount} of ${learned}; the rest came from clients that exited`;
 }
 
 // Expectation `answered` of a log: every operation in the workload of every running client has its answer, and every
@@ -258,14 +258,14 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but the latest trace records of ${who} have not arrived yet`;
+      return `every operation is answered, but the check is still waiting for ${who} to report the latest slots`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
     if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
     const have = behind.length === 1 ? 'has' : 'have';
-    return `every operation is answered, but ${who} ${have} not executed all slots up to ${top - 1}`;
+    return `every operation is answered, but ${who} ${have} not yet executed all slots up to ${top - 1}`;
   }
 
   /**

@@ -4,7 +4,12 @@
  * in log/property-names.ts.
  */
 import type { NodeId } from '../paxos/ballot.js';
-import { type LogPropertyName, broadcastPropertySentences, logPropertySentences } from './log/property-names.js';
+import {
+  type LogPropertyName,
+  broadcastPropertySentences,
+  logPropertySentences,
+  paperLabelText,
+} from './log/property-names.js';
 import type { GlossaryTerm } from '../views/glossary.js';
 import { consistencyModels, type HostedSettings } from '../paxos/hosted.js';
 
@@ -94,10 +99,10 @@ const decreePropertySentences = {
   'promise-monotone': 'no acceptor lowered its promise, even after a restart',
   'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
   'one-value-per-ballot': 'no ballot carried two values',
-  'safe-at': 'each proposal was allowed by the promises that its proposer had received',
+  'safe-at': 'each proposal had a quorum of promises, and kept the value of the highest ballot that they reported',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'everybody learned the decision once faults had stopped for long enough',
+  progress: 'everybody learned the decision after enough time without faults',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -130,7 +135,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...decreePropertySentences,
 }).map(([word, sentence]) => ({
   word,
-  text: `A property that the checker verifies: ${sentence}.`,
+  text: `A property that the checker verifies: ${sentence}.${paperLabelText(word)}`,
   screenLocation: 'header, after VIOLATED',
 }));
 
@@ -139,7 +144,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'every learned value was submitted while a quorum of acceptors was running',
+  'needs-quorum': 'while too few acceptors were running for a quorum, no newly submitted value was learned',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -148,21 +153,23 @@ export const coursePropertyNames = Object.keys(coursePropertySentences) as reado
 
 /** The properties that other hosted programs must have, each as a sentence without a full stop. */
 const hostedPropertySentences = {
-  'well-formed': 'the programs printed only messages, and each answer had the format that the workload requires',
+  'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
   'nothing-invented': 'each read returned only values that had been added',
   'nothing-lost': 'every acknowledged value is in the final read of every node',
   'right-sum': 'each final read returned the sum of all additions',
-  linearizability: 'each operation took effect at one moment between its call and its answer',
-  'unique-offsets': 'no two messages of one key got the same offset',
-  'nothing-skipped': 'no poll skipped an acknowledged message and returned a later one',
-  'growing-offsets': 'each poll returned increasing offsets, none below the requested offset',
-  'committed-offsets': 'no node returned a committed offset above the highest one that a client had committed',
-  'read-uncommitted': "transactions did not overwrite each other's writes in a cycle (G0)",
-  'read-committed': 'no transaction read an aborted or unfinished write, or depended on itself (G1)',
-  'snapshot-isolation': 'each transaction read one snapshot, and no write was lost (G-single)',
-  serializable: 'the transactions behaved as if they ran one at a time (G2)',
+  linearizability: 'the operations behaved as if they ran one at a time, each between its call and its answer',
+  'unique-offsets': 'no two messages got the same position (offset) in the same log',
+  'nothing-skipped': 'when a client read (polled) a log, the answer had no gap where an acknowledged message belongs',
+  'growing-offsets':
+    'when a client read (polled) a log, the messages came in order and began no earlier than requested',
+  'committed-offsets': 'no node overstated how far the clients had marked a log as processed (the committed offset)',
+  'read-uncommitted': 'transactions overwrote each other in one consistent order, the same for all keys',
+  'read-committed':
+    'no transaction read an aborted or unfinished write, or a write of a transaction that must come after it',
+  'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
+  serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable': 'the transactions behaved as if they ran one at a time, in real-time order',
   agreement: 'all answers contained the same decided value',
   validity: 'the decided value was one that a client had proposed',

@@ -5,7 +5,9 @@ import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } f
 import type { QuorumSizes } from '../paxos/quorum.js';
 import type { Evidence, PropertyName, Violation } from './verdict.js';
 import { batchWords } from '../views/log-words.js';
-import { paperLabelText } from './log/property-names.js';
+import { commandsOf } from '../paxos/command.js';
+import type { MemberConfiguration } from '../paxos/members.js';
+import { formatList, formatQuantity } from '../views/words.js';
 import { getOrAdd } from '../paxos/update.js';
 
 /** Identifies the record that shows a fact. The other fields of the record are not kept. */
@@ -52,11 +54,6 @@ export class Violations {
     this.#checked = new Set(checked);
   }
 
-  /** Returns the property's label in the paper, such as " (R1)". In a replicated log, violation texts end with it. */
-  #paperLabel(property: PropertyName): string {
-    return this.configuration.log === undefined ? '' : paperLabelText(property);
-  }
-
   /** Adds a violation that is proven by records that contradict each other. No lost record could explain it away. */
   addViolation(
     property: PropertyName,
@@ -71,7 +68,7 @@ export class Violations {
       this.violations.length < this.violationsMax || this.violations.every((each) => each.property !== property);
     if (!isKept) return;
     const evidence = [first, second, ...more] as const;
-    this.violations = [...this.violations, { property, text: text + this.#paperLabel(property), evidence }];
+    this.violations = [...this.violations, { property, text, evidence }];
   }
 
   /**
@@ -96,10 +93,8 @@ export class Violations {
     const lost = this.#lostCauseOf(second);
     if (lost === null) this.addNeverReportedEvent(property, text, first, second);
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
-      const label = this.#paperLabel(property);
-      this.#unexplained.add(
-        `${text}${label}: this may be a false alarm, since the trace lacks the last steps of ${this.label(lost)}`,
-      );
+      const steps = `steps of ${this.label(lost)} that are missing from the recording`;
+      this.#unexplained.add(`${text}; this may be a false alarm, since it follows from ${steps}`);
     }
   }
 
@@ -175,22 +170,46 @@ export function missingReportsText(
 
 /** Returns the sentence saying that a node's steps before its first report are known only from other nodes. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the trace lacks the first steps of ${violations.label(node)}, so they are inferred from other nodes`;
+  `the recording lacks the first steps of ${violations.label(node)}, so they are inferred from the messages it sent`;
 
 /** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
-    ? 'a trace record is missing, and another record depends on it'
-    : `some trace records are missing, and ${waiting} other records depend on them`;
+    ? 'a recorded event was caused by an event that is missing from the recording'
+    : `${waiting} recorded events were caused by events that are missing from the recording`;
 
 /** Maximum length of a text in a sentence. Longer ones are cut. */
 const shownLengthMax = 60;
 
 /**
- * Describes the value of a slot in a sentence: by the operations of its batch, or by its digest if only that is known.
+ * Describes the value of a slot in a sentence: by the operations of its batch in quotes, or by its digest if only that
+ * is known.
  */
 export function batchOrDigestText(digest: number, text: string | null): string {
-  return text === null ? `value ${digest.toString(16).padStart(8, '0')}` : shortenedText(batchWords(text));
+  if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
+  const words = shortenedText(batchWords(text));
+  const hasCommands = (commandsOf(text)?.length ?? 0) > 0;
+  return hasCommands ? `"${words}"` : words;
+}
+
+/** Example: `"put a 1" for slot 12 in ballot 2.r0`. */
+export const slotProposalText = (value: string, slot: number, ballot: string): string =>
+  `${value} for slot ${slot} in ballot ${ballot}`;
+
+/** Example: "2 promises and 3 votes". */
+export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
+  `${formatQuantity(phase1, 'promise')} and ${formatQuantity(phase2, 'vote')}`;
+
+/** Describes a configuration in full, so that the reader can see where two configurations differ. */
+export function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
+  const { number, from, members, quorums } = configuration;
+  const each = members.map(
+    ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
+  );
+  return (
+    `configuration ${number}, which applies from slot ${from} on, needs quorums of ${quorumSizesText(quorums)}, ` +
+    `and has the members ${formatList(each)}`
+  );
 }
 
 /** Cuts a long operation or result. */
@@ -203,6 +222,6 @@ export const shortenedText = (text: string): string =>
  */
 export const determinismHint = (app: AppName): string =>
   app === 'custom'
-    ? '; your state machine is not deterministic: apply must depend only on the state and the command, ' +
+    ? '; your state machine is not deterministic: its apply function must depend only on the state and the command, ' +
       'not on the clock, random numbers or files'
     : '';

@@ -172,7 +172,7 @@ describe('lost reports', () => {
     const ofP0 = script.records.filter((record) => record.node === p0) as StepRecord[];
     expect(verdictOf(without(script, asked, ...ofP0))).toMatchObject({
       state: 'unknown',
-      unknown: ['no trace record shows who submitted x in decree 0'],
+      unknown: ['the recording does not show which client submitted x in decree 0'],
     });
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });
@@ -242,7 +242,7 @@ describe('gaps', () => {
     const { state, unknown, pending, violations } = verdictOf(cut);
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
     expect(unknown).toEqual([
-      expect.stringMatching(/^some trace records are missing, and \d+ other records depend on them$/),
+      expect.stringMatching(/^\d+ recorded events were caused by events that are missing from the recording$/),
     ]);
   });
 

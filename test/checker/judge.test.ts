@@ -171,8 +171,11 @@ describe('what proposers may propose', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'p1 proposes 2.p1 = y, but no quorum of promises allows this value',
-      evidence: [{ text: 'it had received promises: a3: accepted 1.p0 = x; a4: accepted nothing' }, {}],
+      text: 'p1 proposes 2.p1 = y, but either it has too few promises or they require another value',
+      evidence: [
+        { text: 'it had received promises from a3 (which had accepted 1.p0 = x) and a4 (which had accepted nothing)' },
+        {},
+      ],
     });
   });
 
@@ -182,7 +185,7 @@ describe('what proposers may propose', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'ballot 2.p1 = y is proposed in decree 0, although x was chosen in ballot 1.p0',
+      text: 'the proposal 2.p1 = y is made in decree 0, although x was chosen in the lower ballot 1.p0',
     });
   });
 
@@ -245,7 +248,7 @@ describe('what counts as chosen', () => {
     expect(verdictOf(script.records).violations).toMatchObject([
       {
         property: 'chosen-means-quorum',
-        text: 'p0 treats 1.p0 = x as chosen, but 1 acceptor accepted it, and a quorum needs 2',
+        text: 'p0 treats 1.p0 = x as chosen, but only 1 acceptor accepted it, and a quorum needs 2',
         evidence: [{ text: 'a2 had accepted 1.p0 = x' }, { text: 'p0 treats 1.p0 = x as chosen' }],
       },
     ]);

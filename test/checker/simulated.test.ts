@@ -37,7 +37,7 @@ function simulate(name: string, seed: number, make = createMachine): TraceRecord
 }
 
 /** A kill took the client's report of its submission, another one the proposer's of the request. */
-const isLostWithBoth = /^no trace record shows who submitted /;
+const isLostWithBoth = /^the recording does not show which client submitted /;
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {
   test('hold in the order of time, in other orders, and with the tails lost that kills take along', () => {

@@ -101,7 +101,9 @@ describe('a preset with a quirk', () => {
   test('runs real workers that are wrong, and ends red with 1', async () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
-    expect(stdout).toContain('safe-at: p0 proposes 1.p0 = x, but no quorum of promises allows this value');
+    expect(stdout).toContain(
+      'safe-at: p0 proposes 1.p0 = x, but either it has too few promises or they require another value',
+    );
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);
   });

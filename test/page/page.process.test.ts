@@ -37,7 +37,9 @@ describe.skipIf(chromiumPath === null)(
       expect(await browser.evaluate(textOf('outcome'))).toContain('decided 57');
       expect(await browser.evaluate('location.hash')).toMatch(/^#event-187,kill-p2,event-\d+$/);
       await browser.press('y');
-      await browser.until(`${textOf('certificate')}.includes('57 was chosen in decree 0 in ballot 1.p2')`);
+      await browser.until(
+        `/57 was chosen in decree 0 .*? had accepted it in ballot 1[.]p2/.test(${textOf('certificate')})`,
+      );
       await browser.evaluate("document.querySelector('#certificate [data-who=a4]').click()");
       expect(await browser.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 1\.p2 = 57/);
       expect(browser.problems).toEqual([]);

@@ -236,7 +236,9 @@ describe('why', () => {
   test('a decided node has a certificate', () => {
     const { title, lines } = page(open(run)) ?? expect.fail('no page');
     expect(title).toMatch(/^Why \d+ was decided in decree 0$/);
-    expect(lines?.join('\n')).toMatch(/was chosen in decree 0 in ballot .*[\s\S]*Where the value comes from/);
+    expect(lines?.join('\n')).toMatch(
+      /was chosen in decree 0 at [\s\S]*in\s+ballot\s[\s\S]*Where the value comes from/,
+    );
   });
 
   test('one that has not decided yet has none', () => {

@@ -99,7 +99,7 @@ export class DecreeBlockedReason {
    * client has a value, or proposers pre-empt each other.
    */
   #electionSentence(view: ClusterView): string | null {
-    if (view.leader === null) return 'there is no leader yet: the ring election is still running';
+    if (view.leader === null) return 'there is no leader yet: the nodes are still electing one';
     if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return noValueSentence(view);
     const isOver = view.lastRecordAtMs - this.preemptedAtMs > duelEndsAfterMs * paces[view.pace].timeScale;
     if (this.preemptions < duelPreemptionsMin || isOver) return null;
@@ -214,7 +214,8 @@ function noValueSentence(view: ClusterView): string | null {
 function undeliveredDecisionSentence(view: ClusterView, value: string): string | null {
   const waiting = undecidedNodes(view);
   const unreached = waiting.filter((node) => node.processState === 'paused' || (isLive(node) && node.lossRatio >= 1));
-  if (view.lossRatio >= 1 && waiting.some(isLive)) return `${value} is chosen, but all messages are lost (loss 100 %)`;
+  if (view.lossRatio >= 1 && waiting.some(isLive))
+    return `${value} is chosen, but some nodes cannot learn it: all messages are lost (loss 100 %)`;
   if (unreached.length > 0)
     return `${value} is chosen, but some nodes cannot learn it: ${unavailableNodesText(unreached, false)}`;
   const { faultSettings } = view;

@@ -25,7 +25,7 @@ import { forkInto } from '../../views/fork.js';
 const duelPreemptionsMin = 4;
 
 /** Describes a member that runs with another disk than the one in the configuration. */
-const wrongDiskText = 'without a vote (new disk)';
+const wrongDiskText = 'unable to vote (disk lost)';
 
 type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
 
@@ -229,7 +229,7 @@ export class LogBlockedReason {
       return 'no replica has reported to this dashboard yet';
     const [waits] = [...this.waitingToBootstrap.keys()].sort((a, b) => a - b);
     const others = waits === undefined ? [] : (this.waitingToBootstrap.get(waits) ?? []);
-    if (waits === undefined || others.length === 0) return 'no replica knows the members of the log yet';
+    if (waits === undefined || others.length === 0) return 'no replica knows yet which replicas belong to the cluster';
     const label = (node: NodeId): string => labelInView(view, node);
     const sentence = `${label(waits)} cannot form the cluster without ${formatList(others.map(label))}`;
     const isThere = (node: NodeId): boolean => nodes.get(node)?.processState === 'up';
@@ -262,8 +262,8 @@ export class LogBlockedReason {
       const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
       return `${silentNodesText(silent)}: ${heard}, but a quorum needs ${needed}`;
     }
-    const can = `${able} of ${formatQuantity(members.length, 'member')} can ${phase}, but a quorum needs ${needed}`;
-    return `${silentNodesText(silent)}, no quorum: ${can}${neededNodesText(silent, needed - able)}`;
+    const left = `${able} of ${formatQuantity(members.length, 'member')} to ${phase}, but a quorum needs ${needed}`;
+    return `${silentNodesText(silent)}, which leaves ${left}${neededNodesText(silent, needed - able)}`;
   }
 
   #statusOf(view: ClusterView, { node, disk }: { readonly node: NodeId; readonly disk: string | null }) {

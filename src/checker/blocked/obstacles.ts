@@ -81,7 +81,8 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     return `because of ${cause}, the votes do not reach any learner (${labelsText(learners)})`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  return `because of ${cause}, clients are cut off from all proposers that reach a quorum (${labelsText(capable)})`;
+  const those = capable.length === 1 ? 'that proposer' : 'those proposers';
+  return `because of ${cause}, only ${labelsText(capable)} can reach a quorum, and no client can reach ${those}`;
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

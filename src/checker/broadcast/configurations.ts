@@ -14,7 +14,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { MemberConfiguration, Member } from '../../paxos/members.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import { formatList } from '../../views/words.js';
-import { type Violations, evidence, type EvidenceRecord } from '../violations.js';
+import { type Violations, configurationWords, evidence, type EvidenceRecord, quorumSizesText } from '../violations.js';
 import type { Acceptor } from '../log/acceptors.js';
 import type { LogProperties } from '../log/log-properties.js';
 import { getOrAdd } from '../../paxos/update.js';
@@ -57,12 +57,12 @@ export class ConfigurationChecker {
     const acceptor = this.logProperties.acceptors.currentAcceptor(node);
     const configuration = configurations.at(-1);
     if (acceptor === null || configuration === undefined) return;
-    const text = configurationText(configuration);
+    const text = configurationKey(configuration);
     const writers = getOrAdd(this.#persistedBy, text, () => new Set());
     writers.add(acceptor);
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
-    if (before === undefined || configurationText(before.configuration) === text) return;
+    if (before === undefined || configurationKey(before.configuration) === text) return;
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -86,12 +86,12 @@ export class ConfigurationChecker {
     const text =
       `${label} replaces configuration ${before.configuration.number} with configuration ` +
       `${configuration.number}, ${why}`;
-    const first = evidence(before.origin, `${label} had stored ${configurationText(before.configuration)}`);
+    const first = evidence(before.origin, `${label} had stored ${this.#words(before.configuration)}`);
     this.violations.addViolation(
       'membership',
       text,
       first,
-      evidence(origin, `${label} stored ${configurationText(configuration)}`),
+      evidence(origin, `${label} stored ${this.#words(configuration)}`),
     );
   }
 
@@ -105,10 +105,13 @@ export class ConfigurationChecker {
     origin: EvidenceRecord,
     isCausal: boolean,
   ): void {
-    const told = evidence(origin, `${this.violations.label(node)} uses this configuration as the active one`);
+    const told = evidence(
+      origin,
+      `${this.violations.label(node)} has started to use configuration ${configuration.number}`,
+    );
     const charge = (flaw: string): void => {
       const what = `configuration ${configuration.number} is invalid: ${flaw}`;
-      this.violations.addViolation('membership', what, evidence(origin, configurationText(configuration)), told);
+      this.violations.addViolation('membership', what, evidence(origin, `this is ${this.#words(configuration)}`), told);
     };
     if (!this.#inForce.has(configuration.number)) {
       // Only the first configuration with this number is checked here. `Configurations` in log/acceptors.ts reports a
@@ -121,7 +124,7 @@ export class ConfigurationChecker {
     const acceptor = groupOf(node) === 'acceptors' ? this.logProperties.acceptors.currentAcceptor(node) : null;
     if (acceptor === null) return;
     this.#latestActive.set(acceptor, configuration);
-    const text = configurationText(configuration);
+    const text = configurationKey(configuration);
     const knowing = (this.#activatedBy.get(text) ?? new Set()).add(acceptor);
     this.#activatedBy.set(text, knowing);
     if (knowing.size < configuration.quorums.phase1 || this.#activatedByQuorum.has(text)) return;
@@ -131,7 +134,8 @@ export class ConfigurationChecker {
     this.#activatedByQuorum.set(text, configuration);
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
-    charge(`it conflicts with configuration ${other.number} over the membership of ${this.#names(left)}`);
+    const how = `the newer of the two no longer lists ${this.#names(left)} with the same disk as before`;
+    charge(`it conflicts with configuration ${other.number}, since ${how}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -140,21 +144,21 @@ export class ConfigurationChecker {
     if (strangers.length > 0)
       return `${this.#names(strangers)} ${strangers.length === 1 ? 'is not an acceptor' : 'are not acceptors'}`;
     if (new Set(members.map(({ node }) => node)).size < members.length)
-      return 'it lists an acceptor twice, each time with a different disk';
+      return 'it lists the same acceptor twice (with different disks), so that acceptor could count twice in a quorum';
     if (members.length > this.#acceptorsMax)
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `${quorums.phase1} and ${quorums.phase2}`;
-      return `with ${this.#acceptorsMax} acceptors, quorums of size ${sizes} might not overlap`;
+      const sizes = `its quorums need ${quorumSizesText(quorums)}`;
+      return `${sizes}, but each must be a majority of ${this.#acceptorsMax} acceptors, or quorums might not overlap`;
     }
-    if (from !== 0) return `it begins at slot ${from}, so the earlier slots have no configuration`;
+    if (from !== 0) return `it begins at slot ${from}, but in a broadcast every configuration must cover all slots`;
     return null;
   }
 
   #judgeWritten(configuration: MemberConfiguration, origin: EvidenceRecord, told: ReturnType<typeof evidence>): void {
     const { number, members, quorums } = configuration;
-    const writers = this.#persistedBy.get(configurationText(configuration)) ?? new Set();
+    const writers = this.#persistedBy.get(configurationKey(configuration)) ?? new Set();
     const missing = members.filter(({ node, disk }) => {
       const acceptor = this.logProperties.acceptors.acceptorOf(node, disk);
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
@@ -163,6 +167,10 @@ export class ConfigurationChecker {
     const who = `${this.#names(missing)} had not stored it`;
     const text = `configuration ${number} is used although ${who}`;
     this.violations.addMissingEvent('membership', text, evidence(origin, who), told);
+  }
+
+  #words(configuration: MemberConfiguration): string {
+    return configurationWords(this.violations, configuration);
   }
 
   #names(members: readonly Member[]): string {
@@ -183,6 +191,6 @@ const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfigu
 const membersDroppedLater = (one: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   one.number < other.number ? membersMissingIn(one, other) : membersMissingIn(other, one);
 
-const configurationText = ({ number, from, members, quorums }: MemberConfiguration): string =>
-  `configuration ${number} from slot ${from} with quorums of ${quorums.phase1} and ${quorums.phase2}: ` +
-  members.map(({ node, disk }) => `${node}:${disk}`).join(' ');
+/** Returns the same text for equal configurations. */
+const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
+  [number, from, quorums.phase1, quorums.phase2, ...members.map(({ node, disk }) => `${node}:${disk}`)].join(' ');

@@ -74,9 +74,9 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
   if (proposal === null) return `${highest}: its proposer has received promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
-  const unknown = isChosen ? ', so it is chosen, but nobody knows this yet' : '';
+  const unknown = isChosen ? '; so the value is chosen, but nobody knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-  return `${highest}, for ${value}: ${votes} ${of} accepted it${unknown}`;
+  return `${highest}, and ${votes} ${of} accepted its value ${value}${unknown}`;
 }
 
 function chosenSentence(certificate: Certificate, certificateNames: CertificateNames): string {
@@ -95,8 +95,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];
-  const where = `${place} in ballot ${certificateNames.ballotText(ballot)}`;
-  return `${value} ${were} chosen in ${where}, ${time}: by then ${voters} had accepted ${them}.`;
+  const accepted = `had accepted ${them} in ballot ${certificateNames.ballotText(ballot)}`;
+  return `${value} ${were} chosen in ${place} ${time}: by then ${voters} ${accepted}.`;
 }
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -106,8 +106,9 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
-      const found = `before ${secondsText(vote.atMs)} (at that time the vote was found on its disk)`;
-      return `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} ${found}.`;
+      const who = certificateNames.nodeLabel(vote.acceptor);
+      const proof = `the recording lacks this step, but shows that ${who} had the vote on its disk by then`;
+      return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}; ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
     return `${what}; ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
@@ -123,14 +124,14 @@ function earlierPromiseText(
   certificateNames: CertificateNames,
 ): string {
   if (heardBy !== null)
-    return `this step is missing from the trace, but ${certificateNames.nodeLabel(heardBy)} received the vote`;
+    return `the recording lacks this step, but shows that ${certificateNames.nodeLabel(heardBy)} received the vote`;
   if (promised === null) return 'it had made no promise before, so it was free to accept';
   const order = compareBallots(promised, ballot);
   if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
   if (order > 0 && isPromiseForgotten === true)
     return `it had promised ${certificateNames.ballotText(promised)}, but FORGOT that when it restarted`;
   if (order > 0) return `it had promised ${certificateNames.ballotText(promised)}, so it BROKE its promise`;
-  return `its highest promise was ${certificateNames.ballotText(promised)}, so it was free to accept`;
+  return `it had promised only the lower ballot ${certificateNames.ballotText(promised)}, so it was free to accept`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -173,7 +174,7 @@ function callSentence(
 ): string {
   const what = certificateNames.operation(operation);
   return call === null
-    ? `No trace record shows which client ${certificateNames.callVerb} ${what}.`
+    ? `The recording does not show which client ${certificateNames.callVerb} ${what}.`
     : `${certificateNames.clientLabel(call.client)} ${certificateNames.callVerb} ${what} at ${secondsText(call.atMs)}.`;
 }
 
@@ -188,10 +189,13 @@ function submissionSentence(
       ? ''
       : `the request of ${nodeLabel(request.client)} reached ${nodeLabel(request.proposer)} ` +
         `at ${secondsText(request.atMs)}`;
-  if (submission === null)
-    return `No trace record shows which client proposed ${value}${arrival === '' ? '' : `, but ${arrival}`}.`;
+  if (submission === null) {
+    return arrival === ''
+      ? `The recording does not show which client proposed ${value}.`
+      : `The recording does not show when a client proposed ${value}, but ${arrival} with this value.`;
+  }
   const proposed = `${nodeLabel(submission.client)} proposed ${value} at ${secondsText(submission.atMs)}`;
-  return `${proposed}${arrival === '' ? '; no trace record shows that its request arrived' : `; ${arrival}`}.`;
+  return `${proposed}; ${arrival === '' ? 'the recording does not show this request reaching the proposer' : arrival}.`;
 }
 
 function proposalSentence(
@@ -202,8 +206,9 @@ function proposalSentence(
   certificateNames: CertificateNames,
 ): string {
   const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' (earlier)' : ''}:`;
-  if (atMs === null) return `${opening} its proposal is missing from the trace.`;
-  const who = `${certificateNames.nodeLabel(ballot.node)} proposed ${value} at ${secondsText(atMs)}`;
+  if (atMs === null) return `${opening} its proposal is missing from the recording.`;
+  const proposed = `${certificateNames.nodeLabel(ballot.node)} proposed ${value}`;
+  const who = `${proposed} at ${secondsText(atMs)}`;
   const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
   const heard = formatList(promises.map(({ acceptor }) => certificateNames.nodeLabel(acceptor)));
   if (adoptedFrom === null) {
@@ -212,7 +217,8 @@ function proposalSentence(
     if (promises.length === 0) {
       return commands === undefined
         ? `${opening} ${who} without a promise.`
-        : `${opening} ${who}; no trace record shows which promises the leader had received.`;
+        : `${opening} at ${secondsText(atMs)}, ${proposed}; ` +
+            'the recording does not show which promises it had received.';
     }
     const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it could propose any value';
     const free = silent ? `which reported no value, ${freedom}` : `although ${reports(promises)}`;

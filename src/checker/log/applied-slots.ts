@@ -94,7 +94,8 @@ export class AppliedSlots {
     const verb = installed ? 'installs' : 'takes';
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
-      const text = `${label} ${verb} a snapshot of the slots below ${slot}, but its next slot to apply is ${next}`;
+      const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
+      const text = `${label} ${verb} a snapshot of the slots below ${slot}, but it has ${applied}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `its snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
@@ -108,9 +109,9 @@ export class AppliedSlots {
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
-        `the history hash up to slot ${slot - 1} was ${hexDigest(known)}`,
+        `the decided log up to slot ${slot - 1} has the checksum ${hexDigest(known)}`,
       );
-      const second = evidence(origin, `the history hash of the snapshot is ${hexDigest(history)}`);
+      const second = evidence(origin, `the snapshot was made from a log with the checksum ${hexDigest(history)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
     } else if (known === null && slot > 0) {
       const before = this.slots.historyOf((slot - 1) as Slot);
@@ -143,9 +144,9 @@ export class AppliedSlots {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
-      const text = `${who} has a snapshot of the slots below ${slot} that does not match its digest`;
-      const first = evidence(told.origin, `the snapshot's content has the digest ${hexDigest(digestOfText(own))}`);
-      const second = evidence(told.origin, `${who} reported the digest ${hexDigest(digest)}`);
+      const text = `${who} has a snapshot of the slots below ${slot} that does not match the reported checksum`;
+      const first = evidence(told.origin, `the snapshot's content has the checksum ${hexDigest(digestOfText(own))}`);
+      const second = evidence(told.origin, `${who} reported the checksum ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
       return;
     }
@@ -163,8 +164,11 @@ export class AppliedSlots {
     const today = digestInThisVersion(this.app, known);
     if (today !== null && today === digestInThisVersion(this.app, told)) return;
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
-      const whose = origin.node === null ? 'computed from the log' : `of ${this.violations.label(origin.node)}`;
-      return `the snapshot ${whose} has the digest ${hexDigest(value.digest)}`;
+      const whose =
+        origin.node === null
+          ? 'that results from executing the decided log'
+          : `of ${this.violations.label(origin.node)}`;
+      return `the snapshot ${whose} has the checksum ${hexDigest(value.digest)}`;
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
     const text = `two snapshots of the slots below ${slot} differ${determinismHint(this.app)}`;
@@ -212,11 +216,11 @@ export class AppliedSlots {
       const below = this.slots.historyHashBelow(slot);
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
-      const text = `the history hash of ${who} up to slot ${slot} does not match the values in those slots`;
+      const text = `${who} reports a checksum for its log up to slot ${slot} that does not match the values in it`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
-        `the history hash below slot ${slot} was ${hexDigest(below)}`,
+        `the log before slot ${slot} has the checksum ${hexDigest(below)}`,
       );
       this.violations.addViolation(
         'applied-is-prefix',
@@ -234,7 +238,10 @@ export class AppliedSlots {
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
       const text = `two values are applied in slot ${slot}: ${known} and ${other}`;
-      const first = evidence(origin, `other nodes had applied ${known} much earlier`);
+      const first = evidence(
+        origin,
+        `other nodes had applied ${known} in this slot (too long ago to show the value itself)`,
+      );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`);
       this.violations.addViolation('agreement', text, first, second);
     } else if (remains.historyHash !== history)
@@ -257,7 +264,7 @@ export class AppliedSlots {
         : this.violations.label(expectedOrigin.node);
     const first = evidence(
       expectedOrigin ?? origin,
-      `the history hash of ${who} up to slot ${slot} is ${hexDigest(expected)}`,
+      `the log of ${who} up to slot ${slot} has the checksum ${hexDigest(expected)}`,
     );
     this.violations.addViolation('applied-is-prefix', text, first, this.#historyEvidence(node, slot, history, origin));
   }
@@ -265,7 +272,7 @@ export class AppliedSlots {
   #historyEvidence(node: NodeId, slot: Slot, history: number, origin: EvidenceRecord) {
     return evidence(
       origin,
-      `the history hash of ${this.violations.label(node)} up to slot ${slot} is ${hexDigest(history)}`,
+      `the log of ${this.violations.label(node)} up to slot ${slot} has the checksum ${hexDigest(history)}`,
     );
   }
 }

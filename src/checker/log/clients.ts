@@ -40,6 +40,10 @@ type ExecutedLog = Pick<
 /** Maximum number of answered operations whose position in the log is unknown. */
 const answersWithoutSlotMax = 100_000;
 
+const unknownPositionText = 'the recording does not show where in the log the operation took effect';
+
+const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
+
 export class ClientChecker {
   readonly #realTime: RealTimeOrder;
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
@@ -159,7 +163,7 @@ export class ClientChecker {
   /** Reports a slot whose text is not a batch of commands, so that no client can have sent it. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
     const text = `slot ${slot} does not contain a valid batch of commands`;
-    const first = evidence(origin, 'clients send only batches of commands');
+    const first = evidence(origin, 'the value cannot be read as a list of commands, so no client can have sent it');
     this.violations.addViolation(
       'validity',
       text,
@@ -179,13 +183,14 @@ export class ClientChecker {
     // different disk on a joining node. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains ${now}, but the client had used the same sequence number for ${then}`;
-    const first = evidence(origin, `request ${session}.${sequence} was ${then}`);
+    const text = `slot ${slot} contains "${now}" under a request number that its client had already used for "${then}"`;
+    const request = requestText(session, sequence);
+    const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
       'validity',
       text,
       first,
-      evidence(origin, `in slot ${slot}, the same request is ${now}`),
+      evidence(origin, `${request} appears again in slot ${slot}, but now as "${now}"`),
     );
   }
 
@@ -200,8 +205,8 @@ export class ClientChecker {
       return;
     }
     if (!matchesInvokedOperation(asked.operation, command.operation)) {
-      const text = `slot ${slot} contains ${command.operation}, but the client had invoked ${asked.operation}`;
-      const first = evidence(asked.origin, `${this.violations.label(asked.client)} invoked ${asked.operation}`);
+      const text = `slot ${slot} contains "${command.operation}", but the client had sent "${asked.operation}"`;
+      const first = evidence(asked.origin, `${this.violations.label(asked.client)} sent "${asked.operation}"`);
       this.violations.addViolation('validity', text, first, this.#appliedEvidence(executed));
     }
     asked.executedCommand = executed;
@@ -270,14 +275,15 @@ export class ClientChecker {
     if (results.includes(null) || first === undefined) {
       this.#addUnknownReason(
         `a read by ${this.violations.label(asked.client)} cannot be checked: ` +
-          'no trace record shows which state was read',
+          'the recording does not show what data the replica had when it answered',
       );
       return;
     }
     const what = `"${answer.result}" for ${asked.operation}`;
     const label = this.violations.label(asked.client);
-    const text = `${label} got ${what}, but reading the state before slot ${first.slot} gives "${results[0]}"`;
-    const before = evidence(first.origin, `the read was served from the state before slot ${first.slot}`);
+    const applied = `the replica had applied everything before slot ${first.slot}`;
+    const text = `${label} got ${what}, but should have got "${results[0]}", since ${applied}`;
+    const before = evidence(first.origin, `when it answered the read, ${applied}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
@@ -289,7 +295,7 @@ export class ClientChecker {
     if (finding === 'unknown') {
       this.#addUnknownReason(
         `a read by ${this.violations.label(asked.client)} cannot be checked: ` +
-          'no trace record shows which state was read',
+          'the recording does not show what data the replica had when it answered',
       );
     }
   }
@@ -310,10 +316,7 @@ export class ClientChecker {
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
     if (isUntold || this.replay.lacksValues()) {
-      if (isOver)
-        this.#addUnknownReason(
-          `an answer to ${label} cannot be checked: no trace record shows which slot or state it came from`,
-        );
+      if (isOver) this.#addUnknownReason(`an answer to ${label} cannot be checked: ${unknownPositionText}`);
       return;
     }
     this.#forget(asked);
@@ -328,8 +331,7 @@ export class ClientChecker {
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
       this.#addUnknownReason(
-        `an answer to ${this.violations.label(asked.client)} cannot be checked: ` +
-          'no trace record shows which slot or state it came from',
+        `an answer to ${this.violations.label(asked.client)} cannot be checked: ${unknownPositionText}`,
       );
       this.#forget(asked);
       return;
@@ -341,11 +343,14 @@ export class ClientChecker {
     this.onUnreportedCall(command.operation);
     const isLost = this.#lossySessions.has(command.session) || !this.#isKnown(command.session);
     if (isLost && this.#lossySessions.size > 0) {
-      this.#addUnknownReason(`no trace record shows who invoked ${command.operation} in slot ${slot}`);
+      this.#addUnknownReason(
+        `the recording does not show which client sent "${command.operation}", the command in slot ${slot}`,
+      );
       return;
     }
-    const text = `slot ${slot} contains ${command.operation}, which no client invoked`;
-    const first = evidence(executed.origin, `no client had sent request ${command.session}.${command.sequence}`);
+    const text = `slot ${slot} contains "${command.operation}", which no client invoked`;
+    const request = requestText(command.session, command.sequence);
+    const first = evidence(executed.origin, `the command is marked as ${request}, but no client had sent that request`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -369,7 +374,7 @@ export class ClientChecker {
   }
 
   #appliedEvidence({ node, origin, slot, command }: ReplayedCommand) {
-    return evidence(origin, `${this.violations.label(node)} applied ${command.operation} in slot ${slot}`);
+    return evidence(origin, `${this.violations.label(node)} applied "${command.operation}" in slot ${slot}`);
   }
 
   #answeredEvidence({ client }: ClientOperation, { origin, result }: ReceivedAnswer) {
@@ -508,7 +513,7 @@ export class ReadsOfKilledReplicas {
       'but this was not the correct result at any time since the read began';
     const first = evidence(
       origin,
-      `${label} invoked ${operation}; all operations that had completed by then are in slots below ${from}`,
+      `${label} invoked "${operation}"; the slots below ${from} had taken effect by then, so the read must see them`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

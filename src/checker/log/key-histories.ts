@@ -143,7 +143,7 @@ export class KeyHistories {
   #charge(key: string, event: HistoryEvent, origin: EvidenceRecord): void {
     const result = event.type === 'answer' ? shortenedText(event.result) : '';
     const text = `the answer "${result}" is impossible in any valid order of the operations on ${key}`;
-    const first = evidence(origin, `before this answer, the operations on ${key} were linearizable`);
+    const first = evidence(origin, `until this answer, some order of the operations on ${key} explained all answers`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',

@@ -7,7 +7,16 @@ import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
 import type { Clocks } from '../clocks.js';
-import { type Violations, evidence, type EvidenceRecord, batchOrDigestText } from '../violations.js';
+import {
+  type Violations,
+  evidence,
+  type EvidenceRecord,
+  batchOrDigestText,
+  configurationWords,
+  quorumSizesText,
+  slotProposalText,
+} from '../violations.js';
+import { formatList } from '../../views/words.js';
 import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
 import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
 import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';
@@ -82,10 +91,10 @@ export class LogProperties {
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
       const known = `its last snapshot covered only the slots below ${before.snapshotBelow}`;
-      const text = `${label} restarts at slot ${held.snapshotBelow}, but ${known}`;
+      const text = `${label} restarts as if it had a snapshot of the slots below ${held.snapshotBelow}, but ${known}`;
       const first = evidence(
         origin,
-        `no trace record shows that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
+        `the recording does not show that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
       );
       this.violations.addMissingEvent(
         'total-order',
@@ -128,7 +137,7 @@ export class LogProperties {
     origin: EvidenceRecord,
   ): void {
     const words = (): string =>
-      `${this.violations.ballotText(ballot)} = ${batchOrDigestText(digest, text)} in slot ${slot}`;
+      slotProposalText(batchOrDigestText(digest, text), slot, this.violations.ballotText(ballot));
     this.acceptors.recordAccepted(acceptor, ballot, words, origin);
     if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
       this.#reportVoteOfNonMember(acceptor, words(), origin);
@@ -192,14 +201,17 @@ export class LogProperties {
     if (acceptor === null || slot <= acceptor.snapshotBelow) return;
     const label = this.violations.label(node);
     const text =
-      `${label} compacts the slots below ${slot}, but its snapshot covers ` +
+      `${label} deletes the slots below ${slot} from its log, but its snapshot covers ` +
       `only those below ${acceptor.snapshotBelow}`;
-    const first = evidence(origin, `no trace record shows that ${label} had a snapshot of the slots below ${slot}`);
+    const first = evidence(
+      origin,
+      `the recording does not show that ${label} had a snapshot of the slots below ${slot}`,
+    );
     this.violations.addMissingEvent(
       'snapshot-keeps-slots',
       text,
       first,
-      evidence(origin, `${label} compacted the slots below ${slot}`),
+      evidence(origin, `${label} deleted the slots below ${slot}`),
     );
   }
 
@@ -262,8 +274,11 @@ export class LogProperties {
 
   #reportVoteOfNonMember(acceptor: Acceptor, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const text = `${label} accepts ${words}, but is not a member of any configuration`;
-    const first = evidence(origin, `its disk ${acceptor.disk} is not listed in any known configuration`);
+    const text = `${label} accepts ${words}, but it was never made a member with its current disk`;
+    const first = evidence(
+      origin,
+      `a member is a node with one particular disk, and no list of members has ${label} with the disk ${acceptor.disk}`,
+    );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }
 
@@ -286,21 +301,18 @@ export class LogProperties {
     if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
     const label = this.violations.label(acceptor.node);
     const value = batchOrDigestText(digest, valueTextOf(history, digest));
-    const what = `${this.violations.ballotText(ballot)} = ${value} in slot ${history.slot}`;
-    const text = `${label} accepts ${what}, but is not a member of that slot's configuration`;
+    const what = slotProposalText(value, history.slot, this.violations.ballotText(ballot));
+    const text = `${label} accepts ${what}, but it is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
-      `slot ${history.slot} belongs to configuration ${configuration.number}, and ${label} is not in it`,
+      `the members of configuration ${configuration.number} vote on slot ${history.slot}, and ${label} is not a member`,
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
   }
 
   /** Checks that the initial members and their quorums are those of the preset. */
-  #judgeFirstConfiguration(
-    node: NodeId,
-    { from, members, quorums }: MemberConfiguration,
-    origin: EvidenceRecord,
-  ): void {
+  #judgeFirstConfiguration(node: NodeId, configuration: MemberConfiguration, origin: EvidenceRecord): void {
+    const { from, members, quorums } = configuration;
     const { members: wanted, quorums: sizes } = this.#log;
     const isWanted =
       from === 0 &&
@@ -309,12 +321,13 @@ export class LogProperties {
       quorums.phase1 === sizes.phase1 &&
       quorums.phase2 === sizes.phase2;
     if (isWanted) return;
-    const told = evidence(origin, `${this.violations.label(node)} began with different members or quorum sizes`);
-    const who = wanted.map((each) => this.violations.label(each)).join(', ');
-    const first = evidence(origin, `the log must begin with ${who} and quorums of ${sizes.phase1} and ${sizes.phase2}`);
+    const actual = configurationWords(this.violations, configuration);
+    const told = evidence(origin, `${this.violations.label(node)} started with ${actual}`);
+    const who = formatList(wanted.map((each) => this.violations.label(each)));
+    const first = evidence(origin, `the preset asks for the members ${who}, with quorums of ${quorumSizesText(sizes)}`);
     this.violations.addViolation(
       'membership',
-      'the log began with other members or quorums than the preset names',
+      'the cluster did not start with the members and quorum sizes that the preset asks for',
       first,
       told,
     );

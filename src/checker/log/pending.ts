@@ -137,7 +137,7 @@ export class PromiseCrossCheck {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
     const ballotText = this.violations.ballotText(ballot);
     const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
-    const first = evidence(origin, `no trace record shows that ${whose} promised ${ballotText}`);
+    const first = evidence(origin, `the recording does not show that ${whose} promised ${ballotText}`);
     this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
   }
 }
@@ -229,7 +229,7 @@ export class PendingQuorums {
     if (!this.#pending.has(slot)) return;
     const configuration = this.configurations.configurationAt(slot);
     if (configuration === null) {
-      if (isTold) this.#doubt(claim, 'the members for this slot are unknown');
+      if (isTold) this.#doubt(claim, 'it is not known which nodes may vote on this slot');
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
@@ -249,7 +249,7 @@ export class PendingQuorums {
     );
     if (Math.max(...withLost) >= configuration.quorums.phase2) {
       const who = formatList(lost.map(({ node }) => this.violations.label(node)));
-      this.#doubt(claim, `${who} may have voted in steps that are missing from the trace`);
+      this.#doubt(claim, `${who} may have voted in steps that are missing from the recording`);
     } else {
       this.#close(slot);
       this.#charge(claim, configuration, best);
@@ -282,15 +282,15 @@ export class PendingQuorums {
         ? evidence(origin, `nobody had accepted ${value} in slot ${slot}`)
         : this.choices.quorumEvidence(history, leading);
     if (outside === undefined) {
-      const text =
-        `${label} applies ${value} in slot ${slot}, but ${formatQuantity(best, 'member')} accepted it, ` +
-        `and a quorum needs ${phase2}`;
+      const few = `${best === 0 ? '' : 'only '}${formatQuantity(best, 'member')}`;
+      const text = `${label} applies ${value} in slot ${slot}, but ${few} accepted it, and a quorum needs ${phase2}`;
       this.violations.addNeverReportedEvent('learned-means-chosen', text, first, second);
       return;
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
-    const seats = `${who} ${strangers.length === 1 ? 'is' : 'are'} not in configuration ${configuration.number}`;
+    const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
+    const seats = `${who} voted, but ${notMembers} of configuration ${configuration.number}`;
     this.violations.addNeverReportedEvent(
       'membership',
       `slot ${slot} was applied without a quorum of members: ${seats}`,

@@ -38,7 +38,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'after every start, each learner learned all slots in order from the first one, without a gap',
+    broadcastSentence: 'each learner learned all slots in order, without a gap, starting over whenever it restarted',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',
@@ -47,10 +47,10 @@ const properties = {
     broadcastSentence: 'each learner learned a prefix of the decided log',
   },
   membership: {
-    sentence: 'each slot was decided by a quorum of the configuration that was active for that slot',
+    sentence: 'each slot was decided by a quorum of the nodes that were members for that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'every acceptor in a quorum belonged to this run and had not lost its disk',
+    broadcastSentence: 'no quorum counted an acceptor from another run of the cluster, or one that had lost its disk',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered its promise, even after a restart',
@@ -63,7 +63,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'no acceptor forgot a vote, unless a snapshot covered its slot',
+    sentence: 'no acceptor forgot a vote, unless a snapshot had replaced that part of the log',
     paperLabel: 'A3',
     needsOnlyDecisions: false,
     broadcastSentence: 'no acceptor forgot a vote when it restarted',
@@ -74,7 +74,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'safe-at': {
-    sentence: 'each proposal was allowed by the promises that its leader had received',
+    sentence: 'each proposal had a quorum of promises, and kept the value of the highest ballot that they reported',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -85,16 +85,16 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot matched the decided log, and only slots covered by a snapshot were compacted',
+    sentence: 'each snapshot matched the decided log, and a slot was deleted only after a snapshot included it',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,
   },
   validity: {
-    sentence: 'each decided command was invoked by its client',
+    sentence: 'each decided command really came from a client',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'each decided value was submitted by its client',
+    broadcastSentence: 'each decided value really came from a client',
   },
   'executed-once': {
     sentence: 'each command was executed once, and its client got the result',
@@ -110,23 +110,23 @@ const properties = {
     broadcastSentence: 'every value that was acknowledged to a client is decided',
   },
   linearizability: {
-    sentence: 'each operation took effect at one moment between its call and its answer',
+    sentence: 'the operations behaved as if they ran one at a time, each between its call and its answer',
     paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: null,
   },
   'bank-total': {
-    sentence: 'the balances always had the same total',
+    sentence: 'the total of all bank accounts never changed',
     paperLabel: null,
     needsOnlyDecisions: false,
     apps: ['bank'],
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'every client got an answer once faults had stopped for long enough',
+    sentence: 'every client got an answer after enough time without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'every client learned the decision once faults had stopped for long enough',
+    broadcastSentence: 'every client learned the decision after enough time without faults',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -141,7 +141,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and every value was learned once faults had stopped for long enough',
+    sentence: 'no learner skipped a value, and every value was learned after enough time without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
@@ -161,25 +161,21 @@ export const logPropertyNames = allPropertyNames.filter((name) => propertyOf(nam
  */
 export const broadcastPropertyNames = allPropertyNames.filter((name) => propertyOf(name).broadcastSentence !== null);
 
-/** Creates a sentence for each property, followed by the paper's label. */
+/** Creates a sentence for each property. */
 const createPropertySentences = (wordsOf: (property: PropertyDescription) => string) =>
-  Object.fromEntries(
-    allPropertyNames.map((name) => {
-      const property = propertyOf(name);
-      const words = wordsOf(property);
-      return [name, property.paperLabel === null ? words : `${words} (${property.paperLabel})`];
-    }),
-  ) as { readonly [name in LogPropertyName]: string };
+  Object.fromEntries(allPropertyNames.map((name) => [name, wordsOf(propertyOf(name))])) as {
+    readonly [name in LogPropertyName]: string;
+  };
 
 export const logPropertySentences = createPropertySentences(({ sentence }) => sentence);
 export const broadcastPropertySentences = createPropertySentences(
   ({ sentence, broadcastSentence }) => broadcastSentence ?? sentence,
 );
 
-/** Returns the paper's label, such as " (R1)", or nothing if the paper has no name for the property. */
+/** Returns a sentence that cites the paper's label, with a leading space. Empty if the paper has no label for it. */
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
-  return paperLabel === null ? '' : ` (${paperLabel})`;
+  return paperLabel === null ? '' : ` For a log, see ${paperLabel} in the paper "Paxos Made Moderately Complex".`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

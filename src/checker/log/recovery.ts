@@ -8,7 +8,7 @@ import { digestOfText } from '../../paxos/digest.js';
 import type { AppName } from '../../paxos/app.js';
 import { type AppliedState, readSnapshot } from '../../paxos/log/snapshot-transfer.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { evidence, type EvidenceRecord, batchOrDigestText } from '../violations.js';
+import { evidence, type EvidenceRecord, batchOrDigestText, slotProposalText } from '../violations.js';
 import type { Acceptor, DurableState } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { type Candidate, recordValueText, type SlotHistory, valueTextOf } from './slots.js';
@@ -142,14 +142,14 @@ function judgeDurableState(
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;
-    const first = evidence(origin, `${label} had stored that it promised ${violations.ballotText(before)}`);
+    const first = evidence(origin, `${label} had written its promise ${violations.ballotText(before)} to its disk`);
     const second = evidence(origin, 'at the restart, the disk did not contain this record');
     violations.addViolation('promise-monotone', text, first, second);
   }
   const { configurations } = durableState;
   if (configurations === null || held.latestSnapshot !== null) return;
   if (held.configurations.has(JSON.stringify(configurations))) return;
-  const text = `${label} restarts, and its disk has lost the last stored configuration`;
+  const text = `${label} restarts, and its disk has lost the latest list of members that it had stored`;
   const first = evidence(origin, `${label} had stored configuration ${configurations.at(-1)?.number}`);
   const second = evidence(origin, 'at the restart, the disk did not contain this record');
   violations.addViolation('membership', text, first, second);
@@ -169,19 +169,19 @@ export function judgeCheckpoint(
   const { promised, node } = acceptor;
   if (promised !== null && (held.promised === null || compareBallots(held.promised, promised.value) < 0)) {
     const label = logProperties.violations.label(node);
-    const text =
-      `${label} writes a checkpoint that lacks its promise ` + `${logProperties.violations.ballotText(promised.value)}`;
-    const first = evidence(promised.origin, `${label} promised ${logProperties.violations.ballotText(promised.value)}`);
+    const ballot = logProperties.violations.ballotText(promised.value);
+    const text = `${label} rewrites its disk and forgets that it promised ${ballot}`;
+    const first = evidence(promised.origin, `${label} promised ${ballot}`);
     logProperties.violations.addViolation(
       'promise-monotone',
       text,
       first,
-      evidence(origin, 'its checkpoint contained a lower promise, or none'),
+      evidence(origin, `the rewritten disk contained no promise for ${ballot} or a higher ballot`),
     );
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'writes a checkpoint that does not record', origin);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites its disk and forgets', origin);
 }
 
 function judgeVotesOnDisk(
@@ -209,11 +209,11 @@ function judgeVotesOnDisk(
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);
-    const what = `${votedBallot} = ${batchOrDigestText(vote.digest, valueTextOf(history, vote.digest))}`;
-    const text = `${label} ${verb} that it accepted ${what} in slot ${slot}`;
+    const what = slotProposalText(batchOrDigestText(vote.digest, valueTextOf(history, vote.digest)), slot, votedBallot);
+    const text = `${label} ${verb} that it accepted ${what}`;
     const first = evidence(vote.origin, `${label} had accepted ${what}`);
     const holds = isOther
-      ? `its disk has ${batchOrDigestText(0, kept?.value ?? '')} in that slot`
+      ? `its disk contains ${batchOrDigestText(0, kept?.value ?? '')} in that slot instead`
       : 'its disk has neither that vote nor a snapshot that covers the slot';
     logProperties.violations.addViolation('votes-kept', text, first, evidence(origin, holds));
     return; // One report is enough, even if several slots are affected.

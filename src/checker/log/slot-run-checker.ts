@@ -207,7 +207,9 @@ export class SlotRunChecker {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
     if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
-    const text = `no trace record shows what ${this.violations.label(node)} did before incarnation ${incarnation}`;
+    const text =
+      `the recording does not show what ${this.violations.label(node)} did before its restart ` +
+      `(it had been started ${incarnation} times by then)`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

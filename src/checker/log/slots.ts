@@ -5,7 +5,14 @@
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../paxos/ballot.js';
 import { emptyHistoryHash } from '../../paxos/digest.js';
-import { type EvidenceRecord, type Violations, evidence, compactEvidence, batchOrDigestText } from '../violations.js';
+import {
+  type EvidenceRecord,
+  type Violations,
+  evidence,
+  compactEvidence,
+  batchOrDigestText,
+  slotProposalText,
+} from '../violations.js';
 import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
 import { keepNewest } from '../../paxos/update.js';
 import { formatList } from '../../views/words.js';
@@ -279,7 +286,7 @@ export class ChosenValues {
   quorumEvidence(history: SlotHistory, candidate: Candidate): Evidence {
     const { ballot, digest, origin, voters, lastVote, votesAtLastVote } = candidate;
     const who = formatList(voters.slice(0, votesAtLastVote).map(({ node }) => this.violations.label(node)));
-    const what = `${this.violations.ballotText(ballot)} = ${this.#words(history, digest)}`;
+    const what = `${this.#words(history, digest)} in ballot ${this.violations.ballotText(ballot)}`;
     return evidence(
       lastVote ?? origin,
       voters.length === 0 ? `nobody had accepted ${what}` : `${who} had accepted ${what}`,
@@ -289,10 +296,14 @@ export class ChosenValues {
   /** C2: once a value is chosen, every higher ballot must have the same value. */
   #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
     if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
-    const what = `${this.violations.ballotText(other.ballot)} = ${this.#words(history, other.digest)}`;
+    const what = slotProposalText(
+      this.#words(history, other.digest),
+      history.slot,
+      this.violations.ballotText(other.ballot),
+    );
     const lowerBallot = this.violations.ballotText(chosen.ballot);
-    const lower = `${this.#words(history, chosen.digest)} was chosen in ballot ${lowerBallot}`;
-    const text = `ballot ${what} is proposed in slot ${history.slot}, although ${lower}`;
+    const lower = `${this.#words(history, chosen.digest)} was chosen in the lower ballot ${lowerBallot}`;
+    const text = `a leader proposes ${what}, although ${lower}`;
     const [first, second] = [this.quorumEvidence(history, chosen), this.#proposalEvidence(history, other)];
     this.violations.addViolation('safe-at', text, first, second);
   }

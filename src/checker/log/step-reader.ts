@@ -9,7 +9,7 @@ import type { LogMessage, Message } from '../../paxos/message.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
 import { digestOfText } from '../../paxos/digest.js';
 import type { StepRecord, ProtocolEventsRecord, ProtocolEvent } from '../../schema/trace.js';
-import { evidence, batchOrDigestText } from '../violations.js';
+import { evidence, batchOrDigestText, slotProposalText } from '../violations.js';
 import type { Evidence } from '../verdict.js';
 import type { Acceptor } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
@@ -161,7 +161,8 @@ function judgePromiseSent(
   const { promised } = acceptor;
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
-    const text = `${label} sends promise ${ballot}, but its disk says that it promised ${held}`;
+    const stored = promised === null ? 'no promise' : `a promise for ${held} instead`;
+    const text = `${label} sends a promise for ballot ${ballot}, but has stored ${stored}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
     const second = evidence(record, `${label} sent promise ${ballot}`);
@@ -194,20 +195,26 @@ function judgePromiseReport(
     const candidate = candidateAt(history, proposal.ballot);
     if (candidate?.digest === digest && candidate.voters.includes(acceptor)) continue;
     if (isChosenValue(logProperties, history, proposal.value)) continue;
-    const what = `${violations.ballotText(proposal.ballot)} = ${batchOrDigestText(digest, proposal.value)}`;
+    const what = slotProposalText(
+      batchOrDigestText(digest, proposal.value),
+      slot,
+      violations.ballotText(proposal.ballot),
+    );
     const promisedBallot = violations.ballotText(ballot);
-    const text = `${label} claims in promise ${promisedBallot} that it accepted ${what} in slot ${slot}, but never did`;
+    const text = `${label} never accepted ${what}, but claims so in its promise for ballot ${promisedBallot}`;
     violations.addMissingEvent(
       'safe-at',
       text,
-      evidence(record, `no trace record shows that ${label} accepted this proposal`),
+      evidence(record, `the recording does not show that ${label} accepted this proposal`),
       sent,
     );
   }
   if (compactedBelow > acceptor.snapshotBelow) {
-    const text = `${label} omits the slots below ${compactedBelow} from promise ${violations.ballotText(ballot)}`;
+    const text =
+      `in its promise for ballot ${violations.ballotText(ballot)}, ${label} reports no votes for the slots below ` +
+      `${compactedBelow}, as if a snapshot had replaced them, but it has no such snapshot`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
-    violations.addMissingEvent('safe-at', `${text}, but has not compacted them`, first, sent);
+    violations.addMissingEvent('safe-at', text, first, sent);
   }
   const whole = joinPromiseParts(acceptor, message, told);
   if (whole !== null) judgeHiddenVotes(logProperties, acceptor, message, whole, sent);
@@ -247,9 +254,9 @@ function judgeHiddenVotes(
       if (report !== undefined && compareBallots(report.ballot, candidate.ballot) >= 0) continue;
       if (isOfPromisedBallot(logProperties, candidate, ballot)) continue;
       const acceptedBallot = logProperties.violations.ballotText(candidate.ballot);
-      const what = `${acceptedBallot} = ${batchOrDigestText(candidate.digest, history.valueText)}`;
+      const what = slotProposalText(batchOrDigestText(candidate.digest, history.valueText), slot, acceptedBallot);
       const promisedBallot = logProperties.violations.ballotText(ballot);
-      const text = `in promise ${promisedBallot}, ${label} fails to report that it accepted ${what} in slot ${slot}`;
+      const text = `${label} accepted ${what}, but fails to report this in its promise for ballot ${promisedBallot}`;
       const first = evidence(candidate.origin, `${label} had accepted ${what}`);
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
@@ -291,8 +298,9 @@ function judgeVoteSent(
     const isOfValue = digests[index] === undefined || digests[index] === candidate?.digest;
     if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
     const label = violations.label(record.node);
-    const text = `${label} votes for ${violations.ballotText(ballot)} in slot ${slot} without having accepted it`;
-    const before = evidence(record, `no trace record shows that ${label} accepted this proposal`);
+    const claim = `${label} announces that it accepted ballot ${violations.ballotText(ballot)} in slot ${slot}`;
+    const text = `${claim}, but has not stored this vote on its disk`;
+    const before = evidence(record, `the recording does not show that ${label} stored this vote`);
     const after = evidence(record, `${label} voted for ${violations.ballotText(ballot)} in slot ${slot}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;

@@ -235,9 +235,9 @@ export function judgeVote(
   const accepted = history.acceptors.get(node)?.accepted ?? null;
   const first =
     accepted === null
-      ? evidence(origin, `no trace record shows that ${violations.label(node)} accepted a proposal`)
+      ? evidence(origin, `the recording does not show that ${violations.label(node)} stored any vote`)
       : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.ballotText(accepted.value.ballot)}`);
-  const text = `${violations.label(node)} votes for ${what} without having accepted it`;
+  const text = `${violations.label(node)} announces that it accepted ${what}, but has not stored this vote on its disk`;
   violations.addMissingEvent(
     'accept-respects-promise',
     text,
@@ -257,7 +257,7 @@ export function judgeVoteFromOtherDisk(
   origin: EvidenceRecord,
   boot: EvidenceRecord,
 ): void {
-  const text = `${violations.label(node)} votes although it lost the disk with its promises`;
+  const text = `${violations.label(node)} votes although it has lost its disk, and so has forgotten its promises`;
   const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
   violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
 }
@@ -361,7 +361,7 @@ const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: Evid
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `no trace record shows that ${labelOfOrigin(violations, origin)} stored a promise`);
+  evidence(origin, `the recording does not show that ${labelOfOrigin(violations, origin)} stored a promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

@@ -15,7 +15,7 @@ import {
   type ValueWithEvidence,
 } from './acceptors.js';
 import type { Message } from '../../paxos/message.js';
-import { formatQuantity } from '../../views/words.js';
+import { formatList, formatQuantity } from '../../views/words.js';
 
 /**
  * Checks the decision that a node knows. The node counted the votes, received the decision, or found it on its disk.
@@ -151,8 +151,9 @@ function judgeHigherBallot(
   const { ballot, value } = other.proposal;
   if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) < 0) return;
   const what = `${violations.ballotText(ballot)} = ${value}`;
-  const lower = `${chosen.proposal.value} was chosen in ballot ${violations.ballotText(chosen.proposal.ballot)}`;
-  const text = `ballot ${what} is proposed in decree ${decree}, although ${lower}`;
+  const lowerBallot = violations.ballotText(chosen.proposal.ballot);
+  const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
+  const text = `the proposal ${what} is made in decree ${decree}, although ${lower}`;
   const second = evidence(other.origin, `${violations.ballotText(ballot)} carried ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, chosen), second);
 }
@@ -187,7 +188,8 @@ export function judgeQuorum(
   if (votes >= violations.quorum.phase2) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
   const claim = `${violations.label(node)} treats ${what} as chosen`;
-  const count = `${formatQuantity(votes, 'acceptor')} accepted it, and a quorum needs ${violations.quorum.phase2}`;
+  const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
+  const count = `${few} accepted it, and a quorum needs ${violations.quorum.phase2}`;
   const voters = isSame ? [...ballot.voters].map((voter) => violations.label(voter)).join(', ') : '';
   const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;
   const first = evidence(ballot?.origin ?? origin, accepted);
@@ -205,8 +207,8 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
-  const what = `${value} as the decision of decree ${history.decree}`;
-  const text = `${violations.label(node)} learns ${what} before anybody decided it`;
+  const what = `${value} was decided in decree ${history.decree}`;
+  const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`);
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
@@ -253,12 +255,16 @@ export function judgeProposal(
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
-  const text = `${violations.label(node)} proposes ${what}, but no quorum of promises allows this value`;
-  const heard = [...promises]
-    .map(([from, report]) => `${violations.label(from)}: ${reportText(violations, report)}`)
-    .join('; ');
-  const first = evidence(origin, heard === '' ? 'it had received no promise' : `it had received promises: ${heard}`);
-  violations.addMissingEvent('safe-at', text, first, evidence(origin, `${violations.label(node)} proposed ${what}`));
+  const who = violations.label(node);
+  const text = `${who} proposes ${what}, but either it has too few promises or they require another value`;
+  const heard = formatList(
+    [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
+  );
+  const first = evidence(
+    origin,
+    heard === '' ? 'it had received no promise' : `it had received promises from ${heard}`,
+  );
+  violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
 }
 
 /** Checks that a promise reports the accepted proposal with the highest ballot. */
@@ -329,7 +335,10 @@ export class ValidityChecker {
     if (history.untraceableValues.has(value)) {
       if (this.#unproven.size >= untraceableValuesMax) return;
       this.changeCount++;
-      this.#unproven.set(`${decree} ${value}`, `no trace record shows who submitted ${value} in decree ${decree}`);
+      this.#unproven.set(
+        `${decree} ${value}`,
+        `the recording does not show which client submitted ${value} in decree ${decree}`,
+      );
       return;
     }
     const text = `${value} is ${what} in decree ${decree}, but no client submitted it`;

@@ -181,7 +181,7 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `the checker dropped decree ${decree} from its memory before the decree was decided`,
+          `a decision in decree ${decree} cannot be checked: it came so late that the checker had discarded the votes`,
         );
       return;
     }

@@ -217,8 +217,7 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
     judged = eventCount;
     return judge.verdict().violations.some(({ property }) => property === worst?.property);
   });
-  // Shortens the violation's text for students. Drops the paper's labels at the end, such as "(R1, A5)". Also drops
-  // everything after a semicolon, which is only a guess at the cause.
-  const text = worst?.text.replace(/(?: \([A-Z]\d[^)]*\)|;.*)$/, '') ?? breaks;
+  // Shortens the violation's text for students. Drops everything after a semicolon, which is only a guess at the cause.
+  const text = worst?.text.replace(/;.*$/, '') ?? breaks;
   return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule, the run fails: ${text}.` };
 }

@@ -40,6 +40,17 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/ as its number (\d+)$/, ' with sequence number $1'],
   ['is told that its number ', 'is told that sequence number '],
+  [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
+  ['the ring election is still running', 'the nodes are still electing one'],
+  ['no replica knows the members of the log yet', 'no replica knows yet which replicas belong to the cluster'],
+  [
+    'the log began with other members or quorums than the preset names',
+    'the cluster did not start with the members and quorum sizes that the preset asks for',
+  ],
+  [
+    'a trace record is missing, and another record depends on it',
+    'a recorded event was caused by an event that is missing from the recording',
+  ],
 ];
 
 /** Returns the same text for two lines that mean the same. `command` is the command that they answer. */
@@ -49,8 +60,25 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);
   if (judged === null) return text;
   const [, begin = '', sentence = ''] = judged;
-  return `${begin}${factsOf(sentence, nodesByName) ?? sentence}`;
+  const plain = quotesSlotValues[protocol]?.test(begin) === true ? withPlainSlotValues(sentence) : sentence;
+  return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
 }
+
+/** The beginnings of the verdicts that put the value of a slot in quotes. Earlier versions wrote it without quotes. */
+const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
+  log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|not everything)/,
+  broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|not everything)/,
+};
+
+/**
+ * Writes the values in a verdict as earlier versions did, so that `factsOf` finds the same facts in both. For example,
+ * `"put a 1" for slot 3 in ballot 2.r0` was `2.r0 = put a 1 in slot 3`.
+ */
+const withPlainSlotValues = (sentence: string): string =>
+  sentence
+    .replaceAll('a value with checksum ', 'value ')
+    .replace(/(?:".*"|no-op|an invalid batch|value \w+) for slot \d+ in ballot /, '= $&')
+    .replaceAll('"', '');
 
 const judgedSentencePattern = /^(\S+ is violated: |not everything is known: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
 

@@ -75,7 +75,7 @@ describe('why nothing is decided', () => {
   });
 
   test('nobody leads yet', () => {
-    expect(stuck(up())).toBe('there is no leader yet: the ring election is still running');
+    expect(stuck(up())).toBe('there is no leader yet: the nodes are still electing one');
   });
 
   test('no client has a value', () => {
@@ -153,7 +153,9 @@ describe('once it is chosen', () => {
     expect(stuck(chosen().process(c6, { type: 'paused' }))).toBe(
       'x is chosen, but some nodes cannot learn it: c6 is paused',
     );
-    expect(stuck(loses(chosen(), null))).toBe('x is chosen, but all messages are lost (loss 100 %)');
+    expect(stuck(loses(chosen(), null))).toBe(
+      'x is chosen, but some nodes cannot learn it: all messages are lost (loss 100 %)',
+    );
     expect(stuck(loses(chosen(), c6))).toBe('x is chosen, but some nodes cannot learn it: c6 is cut off (loss 100 %)');
   });
 });
@@ -194,7 +196,7 @@ describe('whom the network lets hear whom', () => {
     [
       'clients apart',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, clients are cut off from all proposers that reach a quorum (p0 and p1)',
+      'because of the partition, only p0 and p1 can reach a quorum, and no client can reach those proposers',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [
@@ -271,7 +273,7 @@ describe('messages that are held', () => {
 
   test('wait for a hand', () => {
     const script = held(faults(busy(), holding), 1);
-    expect(stuck(script)).toBe('1 message is held until you release it; the first is from p0 to a2');
+    expect(stuck(script)).toBe('1 message is held until you release it; it is from p0 to a2');
     expect(stuck(held(script, 2))).toBe('2 messages are held until you release them; the first is from p0 to a2');
   });
 

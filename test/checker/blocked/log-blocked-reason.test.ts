@@ -42,7 +42,7 @@ describe('why a log does not go on', () => {
     [
       'too few members live',
       (script) => void script.exits(r1).process(r2, { type: 'paused' }),
-      'slot 1: r1 is down, r2 is paused, no quorum: 1 of 3 members can accept, but a quorum needs 2',
+      'slot 1: r1 is down, r2 is paused, which leaves 1 of 3 members to accept, but a quorum needs 2',
     ],
     [
       'members that do not report may live all the same',
@@ -83,7 +83,7 @@ describe('why a log does not go on', () => {
         script.invokes(2, 'get a');
         holdStatus(script);
       },
-      '1 message is held until you release it; the first is from r1 to r0',
+      '1 message is held until you release it; it is from r1 to r0',
     ],
     [
       'two leaders pre-empt each other',
@@ -158,8 +158,8 @@ describe('why a log does not go on', () => {
       expect(obstaclesIn(script.records).reasonText()).toBeNull();
       script.exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 5: r1 is without a vote (new disk), r2 is down, no quorum: ' +
-          '1 of 3 members can accept, but a quorum ' +
+        'slot 5: r1 is unable to vote (disk lost), r2 is down, which leaves ' +
+          '1 of 3 members to accept, but a quorum ' +
           'needs 2, so r2 must come back',
       );
     });
@@ -169,7 +169,7 @@ describe('why a log does not go on', () => {
       seated(script, 5, [[r0, diskOf(r0)]]);
       script.exits(r1).exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are down, no quorum: 1 of 3 members can accept, but a quorum needs 2',
+        'slot 1: r1 and r2 are down, which leaves 1 of 3 members to accept, but a quorum needs 2',
       );
     });
 
@@ -181,8 +181,8 @@ describe('why a log does not go on', () => {
         [r2, other],
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are without a vote (new disk), no quorum: ' +
-          '1 of 3 members can accept, but a quorum ' +
+        'slot 1: r1 and r2 are unable to vote (disk lost), which leaves ' +
+          '1 of 3 members to accept, but a quorum ' +
           'needs 2. Too many disks are lost, so this log cannot continue: start a new one',
       );
     });
@@ -221,7 +221,7 @@ test('answered: each operation has its answer, and each live replica applied the
   };
   expect(stateOf(0)).toEqual({
     state: 'open',
-    text: 'every operation is answered, but r1 and r2 have not executed all slots up to 0',
+    text: 'every operation is answered, but r1 and r2 have not yet executed all slots up to 0',
   });
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   expect(stateOf(0)).toEqual({ state: 'held', text: '1 operation answered, and all 3 live replicas applied 1 slot' });
@@ -247,9 +247,9 @@ test('answered: nothing held before the replica that answered has told which slo
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered, but the latest trace records of r0 have not arrived yet',
+    'every operation is answered, but the check is still waiting for r0 to report the latest slots',
   );
   expect(stateOf(script.records)).toBe(
-    'every operation is answered, but r1 and r2 have not executed all slots up to 1',
+    'every operation is answered, but r1 and r2 have not yet executed all slots up to 1',
   );
 });

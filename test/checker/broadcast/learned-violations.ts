@@ -31,7 +31,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner prints a line again that it had printed',
     levels: steps,
-    text: 'l1 prints line 1 again: it had printed 2 lines',
+    text: 'l1 prints line 1 again, although it had already printed 2 lines',
     breaks: (script) => script.acts(l1, { type: 'chat-log', from: 0, lines: ['7'] }),
   },
   {

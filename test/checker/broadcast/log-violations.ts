@@ -85,7 +85,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an acceptor votes that no table seats: it is wiped and has another disk',
     levels: both,
-    text: ' in slot 2, but is not a member of any configuration',
+    text: ' for slot 2 in ballot 1.p1, but it was never made a member with its current disk',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -118,14 +118,18 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an extension takes a seat away',
     levels: both,
-    text: 'configuration 1 is invalid: it conflicts with configuration 0 over the membership of a3',
+    text:
+      'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
+      'no longer lists a3 with the same disk as before',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
     property: 'membership',
     rule: 'an extension gives a seat to another disk',
     levels: both,
-    text: 'configuration 1 is invalid: it conflicts with configuration 0 over the membership of a3',
+    text:
+      'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
+      'no longer lists a3 with the same disk as before',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -135,7 +139,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'quorums are counted of those that happened to be there',
     levels: both,
-    text: 'with 3 acceptors, quorums of size 1 and 1 might not overlap',
+    text: 'its quorums need 1 promise and 1 vote, but each must be a majority of 3 acceptors',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
@@ -171,7 +175,7 @@ export const logViolations: readonly Case[] = [
     property: 'accept-respects-promise',
     rule: 'an acceptor votes for what it did not accept',
     levels: steps,
-    text: 'a3 votes for 1.p1 in slot 2 without having accepted it',
+    text: 'a3 announces that it accepted ballot 1.p1 in slot 2, but has not stored this vote on its disk',
     breaks: (script) => {
       const digests = [1];
       script.acts(
@@ -193,7 +197,7 @@ export const logViolations: readonly Case[] = [
     property: 'votes-kept',
     rule: 'an acceptor comes back with its disk and without its vote',
     levels: steps,
-    text: 'a1 restarted and forgot that it accepted 1.p1 = 7 in slot 0',
+    text: 'a1 restarted and forgot that it accepted "7" for slot 0 in ballot 1.p1',
     breaks: (script) => {
       script.exits(a1);
       script.boots(a1, [{ type: 'log-promised', ballot: b('1.21') }], diskOf(a1));
@@ -213,7 +217,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader overlooks what promises report',
     levels: steps,
-    text: 'p2 proposes 2.p2 = x in slot 0, but no quorum of promises allows this value',
+    text: 'p2 proposes "x" for slot 0 in ballot 2.p2, but either it has too few promises or they require another value',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [
@@ -227,7 +231,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise hides what its acceptor accepted',
     levels: steps,
-    text: 'in promise 2.p2, a2 fails to report that it accepted 1.p1 = 7 in slot 0',
+    text: 'a2 accepted "7" for slot 0 in ballot 1.p1, but fails to report this in its promise for ballot 2.p2',
     breaks: (script) =>
       script.leads('2.22', [
         [a2, []],
@@ -238,14 +242,14 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader counts one promise for a quorum',
     levels: both,
-    text: 'p2 leads in ballot 2.p2 (from slot 0 on) with 1 promise, but a quorum needs 2',
+    text: 'p2 leads in ballot 2.p2 (from slot 0 on) with only 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {
     property: 'learned-means-chosen',
     rule: 'a learner learns what one acceptor accepted',
     levels: both,
-    text: ' in slot 2, but 1 member accepted it, and a quorum needs 2',
+    text: ' in slot 2, but only 1 member accepted it, and a quorum needs 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       const vote = script.votes(a1, script.proposesIn('1.21', 2, x));

@@ -20,7 +20,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 }
 
 /** A kill took what both ends of a vote or of a submission would have told. */
-const isLost = /no trace record shows|may have voted in steps that are missing|the trace lacks the last steps of/;
+const isLost = /the recording does not show|may have voted in steps that are missing|since it follows from steps of/;
 
 test('random schedules hold at both levels, in other orders, and with the tails lost that kills take along', () => {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

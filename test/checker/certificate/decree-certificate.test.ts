@@ -84,7 +84,7 @@ describe('a value that met no rival', () => {
   test('is told in plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
-        'x was chosen in decree 0 in ballot 1.p0, at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it.',
+        'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
         'a2 accepted 1.p0 = x at 0.007 s; it had promised 1.p0 and nothing higher.',
         'a3 accepted 1.p0 = x at 0.008 s; it had promised 1.p0 and nothing higher.',
         'a4 did not accept it.',
@@ -198,8 +198,8 @@ describe('what is wrong or missing is shown as it is', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('4.1', 'z'), counted: true });
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
-        'Ballot 4.p1: its proposal is missing from the trace.',
-        'No trace record shows which client proposed z.',
+        'Ballot 4.p1: its proposal is missing from the recording.',
+        'The recording does not show which client proposed z.',
       ]),
     );
   });
@@ -223,9 +223,9 @@ describe('what is wrong or missing is shown as it is', () => {
     script.restarts(a3, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     const sentences = sentencesOf(script)[0];
-    expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 in ballot 1\.p0, before \d/);
+    expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x before .* \(at that time the vote was found on its disk\)\.$/),
+      expect.stringMatching(/^a3 accepted 1\.p0 = x at some time before .* a3 had the vote on its disk by then\.$/),
     );
   });
 
@@ -236,7 +236,7 @@ describe('what is wrong or missing is shown as it is', () => {
     expect(certifier.certificatesOf(decreeNumber(7))).toEqual([]);
     expect(certifier.lastDecided()).toBeNull();
     expect(progressSentence(certifier.progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, for x: 1 of 3 acceptors accepted it',
+      'the highest ballot is 1.p0, and 1 of 3 acceptors accepted its value x',
     );
     expect(progressSentence(certify(new TraceScript().records).progressOf(decree), small)).toBe(
       'no proposer has started a ballot',
@@ -246,7 +246,8 @@ describe('what is wrong or missing is shown as it is', () => {
   test('a value that a quorum accepted is chosen before anybody knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, for x: 2 of 3 acceptors accepted it, so it is chosen, but nobody knows this yet',
+      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted its value x; so the value is chosen, ' +
+        'but nobody knows this yet',
     );
   });
 

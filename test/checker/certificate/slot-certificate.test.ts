@@ -29,7 +29,7 @@ test('a slot that a second leader adopted is followed back to the client of its 
   const proposal = { ballot: b('2.1'), value: command(2, 'put a 2') };
   script.hears(r1, vote, { type: 'decide', decree: slot(1), proposal, counted: true });
   expect(linesFor(script, 1).map((line) => line.replace(/\d\.\d{3} s/g, 'T'))).toEqual([
-    'put a 2 was chosen in slot 1 in ballot 2.r1, at T: by then a quorum (2 of 3 acceptors) had accepted it.',
+    'put a 2 was chosen in slot 1 at T: by then a quorum (2 of 3 acceptors) had accepted it in ballot 2.r1.',
     '',
     'Who accepted it, and what each had promised',
     '  r1 accepted 2.r1 = put a 2 at T; it had promised 2.r1 and nothing higher.',

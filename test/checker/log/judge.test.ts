@@ -56,7 +56,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica leaves a slot out',
     levels: both,
-    text: 'r0 applies slot 2, but should apply slot 1 next (R2, R4)',
+    text: 'r0 applies slot 2, but should apply slot 1 next',
     breaks: (script) => {
       script.decided[1] = '';
       script.decides('1.0', 2, x);
@@ -262,7 +262,7 @@ const cases: readonly Case[] = [
     property: 'agreement',
     rule: 'a disk holds another value as decided than the chosen one',
     levels: ['steps'],
-    text: 'r1 stores put a 2 as decided in slot 0, but put a 1 is chosen',
+    text: 'r1 stores "put a 2" as decided in slot 0, but "put a 1" is chosen',
     breaks: (script) => {
       script.exits(r1);
       const held = { type: 'log-decided', first: slot(0), proposals: [{ ballot: b('1.0'), value: x }] } as const;
@@ -284,7 +284,9 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica starts behind slots that no snapshot of it holds',
     levels: both,
-    text: 'r2 restarts at slot 9, but its last snapshot covered only the slots below 0',
+    text:
+      'r2 restarts as if it had a snapshot of the slots below 9, ' +
+      'but its last snapshot covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
@@ -295,7 +297,7 @@ const cases: readonly Case[] = [
     rule: 'a node accepts in a slot that its seat does not hold',
     levels: both,
     settings: { joiners: [r4] },
-    text: 'r4 accepts 1.r0 = ',
+    text: ' for slot 0 in ballot 1.r0, but it is not among the members that may vote on this slot',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       script.boots(r4);
@@ -310,7 +312,7 @@ const cases: readonly Case[] = [
     rule: 'what makes a quorum has no seat in that slot',
     levels: both,
     settings: { joiners: [r4] },
-    text: 'slot 1 was applied without a quorum of members: r4 is not in configuration 0',
+    text: 'slot 1 was applied without a quorum of members: r4 voted, but is not a member of configuration 0',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };
@@ -326,14 +328,14 @@ const cases: readonly Case[] = [
     rule: 'all replicas know first members that the preset does not name',
     levels: both,
     settings: { members: [r0, r1] },
-    text: 'the log began with other members or quorums than the preset names',
+    text: 'the cluster did not start with the members and quorum sizes that the preset asks for',
     breaks: () => {},
   },
   {
     property: 'membership',
     rule: 'all replicas know a configuration that no command of the log made',
     levels: ['steps'],
-    text: 'configuration 1 takes effect at slot 8, but no command in the log created it',
+    text: 'configuration 1 takes effect at slot 8, but the log has no such membership change',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -344,7 +346,7 @@ const cases: readonly Case[] = [
     property: 'votes-kept',
     rule: 'a checkpoint holds another value as accepted',
     levels: ['steps'],
-    text: 'r1 writes a checkpoint that does not record that it accepted 1.r0 = put a 1 in slot 0',
+    text: 'r1 rewrites its disk and forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
       const accepted = { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [x] } as const;
       script.acts(r1, persist({ type: 'checkpoint', records: [accepted] }));
@@ -354,7 +356,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise in two parts hides a vote in both',
     levels: ['steps'],
-    text: 'in promise 2.r1, r1 fails to report that it accepted 1.r0 = put a 1 in slot 0',
+    text: 'r1 accepted "put a 1" for slot 0 in ballot 1.r0, but fails to report this in its promise for ballot 2.r1',
     breaks: (script) => {
       const part = (each: number): Effect => {
         const rest = { from: slot(0), compactedBelow: slot(0), stateVersion: 1, parts: 2, pvalues: [] };
@@ -367,7 +369,9 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise says that it forgot what no snapshot holds',
     levels: ['steps'],
-    text: 'r1 omits the slots below 1 from promise 2.r1, but has not compacted them',
+    text:
+      'in its promise for ballot 2.r1, r1 reports no votes for the slots below 1, as if a snapshot had replaced ' +
+      'them, but it has no such snapshot',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -423,7 +427,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'another command is decided than its client invoked, though it changes the members',
     levels: ['steps'],
-    text: 'slot 1 contains members remove 1, but the client had invoked put a 2',
+    text: 'slot 1 contains "members remove 1", but the client had sent "put a 2"',
     breaks: (script) => {
       script.invokes(2, 'put a 2');
       script.decides('1.0', 1, command(2, 'members remove 1'));
@@ -433,7 +437,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a number that was used comes again with another operation',
     levels: ['steps'],
-    text: 'slot 1 contains put a 7, but the client had used the same sequence number for put a 1',
+    text: 'slot 1 contains "put a 7" under a request number that its client had already used for "put a 1"',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

@@ -33,7 +33,7 @@ describe('what is lost with a killed process', () => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
     expect(verdict.unknown).toEqual([
-      expect.stringContaining('r1 may have voted in steps that are missing from the trace'),
+      expect.stringContaining('r1 may have voted in steps that are missing from the recording'),
     ]);
   });
 
@@ -61,7 +61,7 @@ describe('what is lost with a killed process', () => {
     const [violation] = verdictOf(script.told()).violations;
     expect(violation).toMatchObject({
       property: 'promise-monotone',
-      text: 'r1 restarted and forgot that it promised 5.r2 (A1)',
+      text: 'r1 restarted and forgot that it promised 5.r2',
     });
   });
 

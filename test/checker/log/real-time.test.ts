@@ -88,7 +88,7 @@ describe('of two clients nothing is accused', () => {
   test.each(inTurn(bob, [21, 30]))('by a clock that may have been set: it is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
-    expect(doubts[0]).toMatch(/; perhaps the system clock was changed$/);
+    expect(doubts[0]).toMatch(/; this may be a false alarm, .* the system clock, which may have been changed$/);
   });
 
   test.each(inTurn(bob, [21, 30]))('by two clocks: their order is unknown whatever it looks like: %#', (...told) => {

@@ -31,7 +31,10 @@ test('a promise of another disk than the seat of its node allows no proposal', (
   script.proposesLog('2.0', 1, [x]);
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
-    expect.stringContaining('r0 proposes 2.r0 = put a 2 in slot 1, but no quorum of promises allows this value'),
+    expect.stringContaining(
+      'r0 proposes "put a 2" for slot 1 in ballot 2.r0, ' +
+        'but either it has too few promises or they require another value',
+    ),
   );
 });
 
@@ -42,7 +45,10 @@ test('promises that speak of later slots alone allow no proposal below them', ()
   script.proposesLog('2.1', 1, [x]);
   const { violations } = verdictOf(script.told());
   expect(violations.map(({ text }) => text)).toContainEqual(
-    expect.stringContaining('r1 proposes 2.r1 = put a 2 in slot 1, but no quorum of promises allows this value'),
+    expect.stringContaining(
+      'r1 proposes "put a 2" for slot 1 in ballot 2.r1, ' +
+        'but either it has too few promises or they require another value',
+    ),
   );
 });
 
@@ -57,7 +63,7 @@ test('parts of two versions are no whole promise', () => {
     }
     script.proposesLog('2.1', 1, [x]);
     return verdictOf(script.told()).violations.filter(({ text }) =>
-      text.includes('put a 2 in slot 1, but no quorum of promises allows'),
+      text.includes('"put a 2" for slot 1 in ballot 2.r1, but either it has too few promises'),
     );
   };
   expect(proposesAfter([7, 7])).toEqual([]);
@@ -93,5 +99,5 @@ test('evidence of a quorum has the time of the vote that completed it', () => {
   script.acts(r0, script.applied(1, x));
   script.acceptsLog(r2, script.proposesLog('2.1', 1, [command(2, 'put a 3')]));
   const violation = verdictOf(script.told()).violations.find(({ property }) => property === 'safe-at');
-  expect(violation?.evidence[0]).toMatchObject({ atMs, text: 'r0 and r1 had accepted 1.r0 = put a 2' });
+  expect(violation?.evidence[0]).toMatchObject({ atMs, text: 'r0 and r1 had accepted "put a 2" in ballot 1.r0' });
 });

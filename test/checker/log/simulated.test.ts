@@ -44,7 +44,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 
 /** A kill took what both ends of a vote, of an answer or of a call would have told. */
 const isLost =
-  /cannot be checked|no trace record shows|may have voted in steps that are missing|the trace lacks the last steps of/;
+  /cannot be checked|the recording does not show|may have voted in steps that are missing|it follows from steps of/;
 
 describe.each(['replicas', 'bank', 'join', 'reconfigure', 'message-loss'])('random schedules of %s', (name) => {
   test('hold at both levels, in other orders, and with the tails lost that kills take along', async () => {

@@ -118,7 +118,7 @@ describe('a verdict', () => {
 
   test('says so where a message has no sender that is known', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'not everything is known: some trace records are missing, and 2 other records depend on them',
+      'not everything is known: 2 recorded events were caused by events that are missing from the recording',
     ]);
   });
 

@@ -3,7 +3,9 @@
  * or 1.r0. Sentences are compared by their facts, so an improved wording does not break a user's scenario.
  */
 import { expect, test } from 'vitest';
+import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
+import { comparableAnswerLine } from '../../../src/sim/scenario/released-wording.js';
 import { answerDifferenceOf, replayScenario } from '../../../src/sim/scenario/replay.js';
 
 function differences(...lines: readonly string[]) {
@@ -97,6 +99,15 @@ test('a refusal and a lost disk are understood as they were written', () => {
     'p0 refuses a datagram from a3: not the disk of that seat',
   );
   expect(found).toEqual([]);
+});
+
+test('a verdict on a log matches although its values are now quoted and the label of the paper is gone', () => {
+  const cluster = { protocol: 'log', nodesByName: new Map([['r0', nodeId(0)]]) } as const;
+  const comparable = (line: string): string => comparableAnswerLine(`safe-at is violated: ${line}`, 'verdict', cluster);
+  const released = 'r0 proposes 2.r0 = put a 2 in slot 1, but no quorum of promises allows this value (C2, A5)';
+  const current = 'r0 proposes "put a 2" for slot 1 in ballot 2.r0, but it has too few promises';
+  expect(comparable(current)).toBe(comparable(released));
+  expect(comparable(current.replace('a 2', 'a 3'))).not.toBe(comparable(released));
 });
 
 test('an obstacle is compared by its facts', () => {
