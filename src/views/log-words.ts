@@ -11,6 +11,7 @@ import {
 import { type Command, commandsOf, noOp } from '../paxos/command.js';
 import { nodeOfMemberId } from '../paxos/members.js';
 import type { Workload } from '../paxos/workload.js';
+import { plainResult } from './recorded-words.js';
 import { formatQuantity, formatList } from './words.js';
 
 /** Maximum length of a displayed operation. Operations of a generated load are padded, and so exceed it. */
@@ -61,8 +62,9 @@ function blockedReasonWords(
   }
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
-  const what = leaving.length === 0 ? 'delays the answer to the change' : `keeps ${leaving.map(label).join(', ')}`;
-  return `${what} until ${names} have the log`;
+  const what =
+    leaving.length === 0 ? 'delays its answer to the members command' : `keeps ${leaving.map(label).join(', ')}`;
+  return `${what} until ${names} ${nodes.length === 1 ? 'has' : 'have'} the log`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
@@ -94,27 +96,27 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'got no answer and sends its token again',
+  'token-resend': 'got no answer from the next node in the ring and sends the election message again',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'got no answer and sends its announcement again',
-  'start-query': 'has not received the START message and asks for it',
+  'announce-resend': 'has won the election, and announces the roles again to the nodes that have not answered',
+  'start-query': 'has not been told yet that Paxos may start, and asks about it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',
   'back-off': 'tries again with a higher ballot',
-  'decision-resend': 'is still missing answers and sends the decision again',
+  'decision-resend': 'sends the decision again to the nodes that have not confirmed it',
   'learn-query': 'does not know the decision and asks for it',
   'scout-resend': 'is still missing promises and sends its prepare again',
   'commander-resend': 'is still missing votes and sends its accept again',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'stops waiting for answers to its pre-vote',
+  'pre-vote-timeout': 'stops waiting for the other replicas to say whether they still have a leader',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join',
   'operation-retry': 'got no answer and sends its request again',
   'lane-due': 'sends its next request',
-  'submit-due': 'sends the values that it has collected',
+  'submit-due': 'stops waiting for more input and submits the values that it has so far',
   'submit-resend': 'got no answer and sends its values again',
   'acceptor-probe': 'asks which acceptors are running',
   lead: 'sends its next heartbeat, and resends unanswered messages',
@@ -159,7 +161,8 @@ export function logEffectWords(
       return `campaigns at ${ballotText(effect.ballot)} from slot ${effect.from}`;
     case 'adopted': {
       const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
-      return `leads at ${ballotText(effect.ballot)} from slot ${effect.from} with promises of ${promises}`;
+      const leads = `leads at ${ballotText(effect.ballot)} from slot ${effect.from} on`;
+      return `${leads}, since ${promises} promised this ballot`;
     }
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `follows ${ballotText(effect.ballot)}`;
@@ -176,13 +179,13 @@ export function logEffectWords(
     case 'blocked':
       return blockedReasonWords(effect, label);
     case 'chat-log':
-      return `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} of its chat log`;
+      return `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} to its copy of the chat`;
     case 'invoke':
       return `invokes ${shortOperation(effect.operation)}`;
     case 'respond':
-      return `gets ${resultWords(effect.result)}`;
+      return `gets ${effect.result.startsWith('not done: ') ? plainResult(effect.result) : resultWords(effect.result)}`;
     case 'read-served':
-      return `answers a read from the state below slot ${effect.index}`;
+      return `answers a read with the data from before slot ${effect.index}`;
     default:
       return unreachable(effect);
   }
@@ -210,11 +213,11 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
   let snapshot: string | null = null;
   let [accepted, decided] = [-1, -1];
   for (const record of records.flatMap((each) => (each.type === 'checkpoint' ? each.records : [each]))) {
-    if (record.type === 'log-promised') promised = `the promise of ${ballotText(record.ballot)}`;
+    if (record.type === 'log-promised') promised = `its promise for ballot ${ballotText(record.ballot)}`;
     if (record.type === 'log-members') members = 'the members';
     if (record.type === 'log-snapshot') snapshot = `a snapshot of the slots below ${record.slot}`;
     if (record.type === 'log-accepted') {
-      promised = `the promise of ${ballotText(record.ballot)}`;
+      promised = `its promise for ballot ${ballotText(record.ballot)}`;
       accepted = Math.max(accepted, record.first + record.values.length - 1);
     }
     if (record.type === 'log-decided') decided = Math.max(decided, record.first + record.proposals.length - 1);

@@ -24,6 +24,7 @@ import { currentMessageType } from '../schema/released-names.js';
 import type { RefusedDatagramRecord } from '../schema/trace.js';
 import { hostedMessageWords } from './hosted-words.js';
 import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from './log-words.js';
+import { plainIgnoredReason } from './recorded-words.js';
 import { formatProposal } from './words.js';
 
 const messageNames: { readonly [type in MessageType]?: string } = {
@@ -257,6 +258,9 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 
 /** Makes the protocol's reason for ignoring a message readable. For example, the ballot "1.0" becomes "1.p0". */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
+  plainIgnoredReason(withShownBallot(reason, ballotText));
+
+const withShownBallot = (reason: string, ballotText: BallotFormatter): string =>
   reason.replace(/^(prepare|accept|p1a|p2a) (\d+)\.(\d+)\b/, (_, type: string, round: string, node: string) => {
     const ballot = { round: Number(round), node: nodeId(Number(node)) };
     return `${messageName(currentMessageType(type))} ${ballotText(ballot)}`;

@@ -11,6 +11,7 @@ import {
   type NodeView,
   slotsBehind,
 } from './node-view.js';
+import { plainResult } from './recorded-words.js';
 import { formatProposal, formatThousands } from './words.js';
 
 /** The state of the run at the shown event. */
@@ -167,7 +168,7 @@ function clientProgressText({ client }: NodeView): string {
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
   // A load pads its values with dots. An ellipsis in their place would look as if the table had cut the answer.
-  const answer = client.lastResult.replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
   return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
 }

@@ -1,6 +1,6 @@
 /** Formats proposals, lists, nodes and numbers for all texts that users read. */
 import type { BallotFormatter, NodeId, Proposal } from '../paxos/ballot.js';
-import { quorumsIntersect } from '../paxos/quorum.js';
+import { type QuorumSizes, quorumsIntersect } from '../paxos/quorum.js';
 
 /** Formats ballot and value, as in "1.p0 = 55". */
 export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
@@ -33,22 +33,29 @@ export const formatQuantity = (count: number, noun: string): string => `${count}
 export const formatCount = (count: number, noun: string): string =>
   `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Says why a leader does not propose a change of the members yet. */
+/** Says why a leader does not propose a change of the members yet. The leader is the subject, and is left out. */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
-  const until = `${operation} waits until ${isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`}`;
-  return `${until}: otherwise the new members would have no quorum`;
+  const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
+  return `delays a command (${operation}) until ${until}; without that, the change would leave no working quorum`;
 }
 
 /**
  * Says why a membership change is not complete. The nodes in `lacking` do not have the whole replicated log yet. Until
- * they do, the nodes in `leaving` must keep running.
+ * they do, the nodes in `leaving` must keep running. The leader is the subject, and is left out.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
-  const what =
-    leaving.length === 0 ? 'the membership change is not complete yet' : `${formatList(leaving)} must not stop yet`;
-  return `${what}: ${formatList(lacking)} must first get the whole log`;
+  const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
+  const advice = leaving.length === 0 ? '' : `; keep ${formatList(leaving)} running until then`;
+  return `cannot complete the membership change until ${until}${advice}`;
 }
+
+/** Returns "a quorum is 2 of them", or "a quorum is 4 of them in phase 1 and 2 in phase 2". */
+export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
+  `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1 and ${phase2} in phase 2`}`;
+
+/** Returns a text such as "restarts (start number 2)". */
+export const restartText = (incarnation: number): string => `restarts (start number ${incarnation})`;
 
 /** Returns a text such as "nobody knows it", "Ann and Cay know it" or "all know it". */
 export function knownByText(names: readonly string[], everybody: number): string {
@@ -63,7 +70,7 @@ export function quorumWords(quorum: number, acceptors: number): string {
   if (quorumsIntersect({ phase1: quorum, phase2: quorum }, acceptors)) {
     return `${size}, and any two quorums have a member in common`;
   }
-  return `${size}, but two quorums may have no member in common, so they could choose different values`;
+  return `${size}, which is too few: two quorums might have no member in common, and choose different values`;
 }
 
 const shownValuesMax = 3;

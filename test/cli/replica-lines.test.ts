@@ -45,8 +45,8 @@ describe('who is there and who leads', () => {
   test('a change of the members that waits is told with those who do not answer', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
-      'members add 3:0123… remove 1 waits until enough of replica 2 and replica 3 answer: ' +
-        'otherwise the new members would have no quorum',
+      'delays a command (members add 3:0123… remove 1) until enough of replica 2 and replica 3 answer; ' +
+        'without that, the change would leave no working quorum',
     ]);
   });
 

@@ -20,7 +20,7 @@ test('a hosted program is killed and comes back, is asked by hand, and ends with
     terminal.press('X');
     await terminal.until(/x n0 +killed/);
     terminal.press('r');
-    await terminal.until(/restarts as incarnation 2/);
+    await terminal.until(/restarts \(start number 2\)/);
     terminal.press('p');
     await terminal.until(/read KEY; write KEY VALUE; cas KEY FROM TO/);
     terminal.press('write film Barbie\r');

@@ -59,7 +59,7 @@ test('a replica that is watched from the middle on says what it holds, and is no
   script.step(r0, boot, [snapshot], null);
   script.step(c4, boot, [], null);
   expect(logOf(script.records).slice(length)).toEqual([
-    'r0 was already running when this dashboard attached; it holds the promise of 3.r0',
+    'r0 was already running when this dashboard attached; it holds its promise for ballot 3.r0',
     'c4 was already running when this dashboard attached',
   ]);
 });

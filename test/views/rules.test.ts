@@ -16,6 +16,6 @@ test('cut links are told together, each once, behind what happens to messages', 
 
 test('a link that loses one type of message, or less than all, is no cut link', () => {
   expect(told({ ...cut(a, b), types: ['accept'] }, { ...cut(a, b), lossRatio: 0.5 })).toBe(
-    'the network loses 100 % of accept from n1 to n2; loses 50 % of all messages from n1 to n2',
+    'the network loses 100 % of all accept messages from n1 to n2; loses 50 % of all messages from n1 to n2',
   );
 });

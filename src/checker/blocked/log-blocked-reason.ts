@@ -121,14 +121,15 @@ export class LogBlockedReason {
     const { nodes: silent = [], change } = this.blockedChange ?? {};
     if (change === undefined || silent.length === 0 || this.changes.size === 0) return null;
     const labels = silent.map((node) => labelInView(view, node));
-    return memberChangeBlockedText(shortOperation(change), labels);
+    return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}`;
   }
 
   /** Explains that a membership change is not complete, since too few of the new members have the log. */
   #incompleteChangeSentence(view: ClusterView): string | null {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));
-    return memberChangeIncompleteText(names(this.incompleteChange.leaving ?? []), names(this.incompleteChange.nodes));
+    const { leaving = [], nodes } = this.incompleteChange;
+    return `the leader ${memberChangeIncompleteText(names(leaving), names(nodes))}`;
   }
 
   #step(record: StepRecord): void {

@@ -11,6 +11,7 @@ import {
   completeChatCommand,
 } from '../../views/app-usage.js';
 import { printable } from '../../views/printable.js';
+import { plainResult } from '../../views/recorded-words.js';
 import { formatQuantity } from '../../views/words.js';
 import type { AnsweredRequest, ClientListener, ClientOptions, StandaloneClient } from './standalone-client.js';
 import { commandProblem, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
@@ -139,7 +140,7 @@ function formatAnsweredRequest(
   const complete = dim(
     `   #${requestNumber} ${printable(shown)}: answered after ${Math.max(1, Math.round(latencyMs))} ms${by}`,
   );
-  return `${printable(result.replaceAll('\t', '    '))}${complete}`;
+  return `${printable(plainResult(result).replaceAll('\t', '    '))}${complete}`;
 }
 
 /** Waits for the answers to requests that were sent before ctrl-d. Resolves to the exit code. */

@@ -23,6 +23,7 @@ import { differentLogReason } from '../../paxos/log/bootstrap.js';
 import { batchWords, shortOperation } from '../../views/log-words.js';
 import { isPrepareInput } from '../../views/sentences/log-sentences.js';
 import { printable } from '../../views/printable.js';
+import { plainIgnoredReason } from '../../views/recorded-words.js';
 import { memberOf } from '../../paxos/log/membership.js';
 
 /** Options from the command line; undefined if not given. */
@@ -249,7 +250,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
             `replica ${effect.from} has ${differentLogReason}: stop that replica and empty its folder to let it join`,
           ];
         }
-        return effect.from === self ? [effect.reason] : [];
+        return effect.from === self ? [plainIgnoredReason(effect.reason)] : [];
       case 'configured':
         waitedFor = '';
         return [membersLine(effect.configuration, input.type === 'boot' || !isVotingMember(effect.configuration))];

@@ -124,11 +124,17 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
       nextSlot !== decidedBelow,
       `it proposed in the slots below ${nextSlot}, but only those below ${decidedBelow} are decided`,
     ],
-    [decidedAbove.size > 0, `${decidedAbove.size} decided slots come after an undecided slot`],
-    [proposalsToAdopt.size > 0, `it has yet to propose ${proposalsToAdopt.size} slots reported in promises`],
+    [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
+    [
+      proposalsToAdopt.size > 0,
+      `promises reported values for ${proposalsToAdopt.size} slots, and it has not proposed them again yet`,
+    ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
-    [queue.characterCount !== 0, `${queue.characterCount} characters of values are still queued`],
-    [queue.texts.length > queue.textsHead, `${queue.texts.length - queue.textsHead} submit messages are still queued`],
+    [queue.characterCount !== 0, `its queue of values to propose is not empty (${queue.characterCount} characters)`],
+    [
+      queue.texts.length > queue.textsHead,
+      `${queue.texts.length - queue.textsHead} messages with values from clients are still in its queue`,
+    ],
     [open.length > 0, `${open.length} client sessions have submitted values that are not decided yet`],
   ]);
 }
@@ -141,11 +147,12 @@ export function pendingWorkOfAcceptor({
   return trueSentences([
     [
       decidedBelow < leaderDecidedBelow.decided,
-      `the slots below ${leaderDecidedBelow.decided} are decided, but it knows only those below ${decidedBelow}`,
+      `the slots below ${leaderDecidedBelow.decided} are decided, but it has learned only those below ${decidedBelow}`,
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it knows that the slots below ${decidedBelow} are decided, but its disk says below ${persistedDecidedBelow}`,
+      `it knows that the slots below ${decidedBelow} are decided, ` +
+        `but has written this to its disk only for the slots below ${persistedDecidedBelow}`,
     ],
   ]);
 }

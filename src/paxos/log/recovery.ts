@@ -125,14 +125,17 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
   const { leader, learner, snapshots, leadership, membership } = replica;
   const { appliedBelow, peersDecidedBelow, decided } = learner;
   return trueSentences([
-    [membership === null, 'it does not know who the members are'],
+    [membership === null, 'it has yet to find out who the members are'],
     [
       appliedBelow < peersDecidedBelow,
       `the slots below ${peersDecidedBelow} are decided, but it applied only those below ${appliedBelow}`,
     ],
     [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not applied it`],
     [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],
-    [leadership.preVote?.isAwaitingReplies === true, 'it is waiting for replies to its pre-vote'],
+    [
+      leadership.preVote?.isAwaitingReplies === true,
+      'it has asked the other replicas whether they still have a leader, and is waiting for their replies',
+    ],
     ...(leader === null
       ? []
       : ([
@@ -140,7 +143,10 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
           [leader.pendingChange !== null, 'a membership change is pending'],
           [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads are pending`],
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
-          [leader.queue.characterCount !== 0, `${leader.queue.characterCount} characters of commands are still queued`],
+          [
+            leader.queue.characterCount !== 0,
+            `its queue of commands to propose is not empty (${leader.queue.characterCount} characters)`,
+          ],
           [
             leader.queue.commandTexts.length > 0,
             `${leader.queue.commandTexts.length} client requests are still queued`,

@@ -93,7 +93,7 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
     case 'invoke':
       return `submits ${describeValue(effect.operation)} with sequence number ${effect.sequence}`;
     case 'respond':
-      return `is told that sequence number ${effect.sequence} is decided`;
+      return `is told that its value with sequence number ${effect.sequence} is decided`;
     case 'applied':
       return `has learned slot ${effect.decree}`;
     case 'chat-log':

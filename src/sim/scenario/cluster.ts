@@ -22,8 +22,9 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N (acceptors), ' +
-  'storage=memory|disk, crash=, quirk= or late=; ' +
+  'storage=memory|disk, crash=NODE:POINT:MESSAGE-TYPE:COUNT, quirk=NAME or late=NODES; ' +
   'for a log, give replicas=N; for an atomic broadcast, add "broadcast"';
+const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
@@ -62,7 +63,7 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
   if (!seated.ok) return seated;
   const plans = crashPlanTexts.map((text) => parseCrash(text, seated.value));
   const odd = plans.indexOf(null);
-  if (odd >= 0) return { ok: false, reason: `${clusterUsage}; got "crash=${crashPlanTexts[odd]}"` };
+  if (odd >= 0) return { ok: false, reason: invalidSettingReason(`crash=${crashPlanTexts[odd]}`, clusterUsage) };
   const known = plans.filter((plan): plan is CrashPlan => plan !== null);
   const preset = clusterPreset(seated.value, storage, known, quirks);
   const nodes = new Map(allNodes(seated.value).map((node) => [labelOf(seated.value, node), node]));
@@ -84,7 +85,7 @@ function parseClusterLayout(words: readonly string[]): ParseResult<ClusterLayout
   if (isBroadcastCluster(words)) {
     const configuration = parseBroadcastLayout(words);
     if (configuration !== null) return { ok: true, value: configuration };
-    return { ok: false, reason: `${broadcastClusterUsage}; got "${words.join(' ')}"` };
+    return { ok: false, reason: invalidSettingReason(words.join(' '), broadcastClusterUsage) };
   }
   if (isLogCluster(words)) return parseReplicas(words);
   const read = parseClusterOptions(words);
@@ -130,14 +131,14 @@ function parseClusterOptions(words: readonly string[]): ParseResult<ClusterOptio
     else if (name === 'late' && value !== '') lateNodeNames = value.split(',');
     else if (quirk !== undefined) quirks.push(quirk);
     else if (name === 'quirk') return { ok: false, reason: `unknown quirk "${value}" (see paxos-tui gallery)` };
-    else return { ok: false, reason: `${clusterUsage}; got "${word}"` };
+    else return { ok: false, reason: invalidSettingReason(word, clusterUsage) };
   }
   return { ok: true, value: { counts, crashPlanTexts, quirks, storage, nodeNames, lateNodeNames, quorum } };
 }
 
 function parseReplicas(words: readonly string[]): ParseResult<ClusterLayout> {
   const configuration = parseLogLayout(words);
-  if (configuration === null) return { ok: false, reason: `${logClusterUsage}; got "${words.join(' ')}"` };
+  if (configuration === null) return { ok: false, reason: invalidSettingReason(words.join(' '), logClusterUsage) };
   return { ok: true, value: configuration };
 }
 
@@ -229,7 +230,7 @@ const isLogCluster = (words: readonly string[]): boolean => words.some((word) =>
 
 const logClusterUsage =
   'expected replicas=N, joiners=N, clients=N, window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, quorums=N+N or skip-slot=SLOT`;
+  `app=${appNames.join('|')}, quorums=N+N (sizes for phase 1 and phase 2) or skip-slot=SLOT`;
 
 type LogClusterOptions = {
   replicas: number;
@@ -296,7 +297,8 @@ const isBroadcastCluster = (words: readonly string[]): boolean => words.includes
 
 const broadcastClusterUsage =
   `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}), ` +
-  'acceptors-max=N (at least the number of acceptors), window=N or batch=N';
+  'acceptors-max=N (at least the number of acceptors), window=N (slots in progress at once) ' +
+  'or batch=N (values in one slot)';
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };

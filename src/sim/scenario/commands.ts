@@ -63,7 +63,7 @@ import { describeRecord, describeSend, formatPersist, formatTimer } from './word
 
 type CommandRefusals = { readonly [command in 'election' | 'propose' | 'submit' | 'open' | 'applied']: string | null };
 
-const submitRefusal = '"submit" exists only in a broadcast; use "propose CLIENT value=VALUE"';
+const submitRefusal = 'the command "submit" exists only in an atomic broadcast; use "propose CLIENT value=VALUE"';
 
 /**
  * Some scenario commands exist only in some protocols. For each protocol and command, this table holds the error text,
@@ -78,17 +78,17 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     applied: 'this cluster keeps no log',
   },
   log: {
-    election: '"election" does not exist in a replicated log; use "lead NODE"',
+    election: 'the command "election" does not exist in a replicated log; use "lead NODE"',
     propose: null,
     submit: submitRefusal,
     open: null,
     applied: null,
   },
   broadcast: {
-    election: '"election" does not exist in a broadcast; use "lead NODE"',
-    propose: '"propose" does not exist in a broadcast; use "submit CLIENT value=VALUE"',
+    election: 'the command "election" does not exist in an atomic broadcast; use "lead NODE"',
+    propose: 'the command "propose" does not exist in an atomic broadcast; use "submit CLIENT value=VALUE"',
     submit: null,
-    open: '"open-decree" does not exist in a broadcast',
+    open: 'the command "open-decree" does not exist in an atomic broadcast, which opens its slots by itself',
     applied: 'this cluster keeps no log',
   },
 };
@@ -278,8 +278,9 @@ function timerCommand(
         ),
       )[nth - 1];
       if (timer === undefined) {
-        const set = orNothing(own.map((pending) => formatTimer(pending.timer, cluster.ballotText))).join('; ');
-        return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; its timers: ${set}`);
+        const set = own.map((pending) => formatTimer(pending.timer, cluster.ballotText)).join('; ');
+        const timers = own.length === 0 ? 'it has no timer set' : `its timers: ${set}`;
+        return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; ${timers}`);
       }
       expirePendingTimer(cluster.world, timer);
     }
@@ -296,7 +297,9 @@ function ballotCommand(
   const { preset, world, trace } = cluster;
   if (more.length > 0) return requestRejected(`expected "ballot ${name}"`);
   if (paxosProtocolOf(preset.configuration) !== 'decrees')
-    return requestRejected('"ballot" exists only for single decrees; use "campaign NODE"');
+    return requestRejected(
+      'the command "ballot" exists only in single-decree Paxos; to start a new ballot here, use "campaign NODE"',
+    );
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
     if (seat?.state !== 'up') return requestRejected(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);
@@ -409,7 +412,10 @@ function startCommand(
     }
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
-      return requestRejected(`the port of ${name} is in use: only broadcast proposers can be started twice`);
+      return requestRejected(
+        `${name} cannot run twice, since both processes would need the same port; ` +
+          'only a proposer of an atomic broadcast can',
+      );
     }
     const twin = startSecondProcess(nodes, node);
     cluster.nodesByName.set(cluster.label(twin), twin);
@@ -445,7 +451,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const life = isDown(nodes, node) ? ' (down)' : '';
   return (
     `${cluster.label(node)}${life} holds ` +
-    `${held}${hasMemberDisk(cluster, node) ? '' : ', not the disk that the cluster knows'}`
+    `${held}${hasMemberDisk(cluster, node) ? '' : ' (it has lost its original disk)'}`
   );
 }
 

@@ -60,7 +60,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => 'the command "found" exists only in a broadcast',
+      bootstrap: () => 'the command "found", which forms a new cluster, exists only in an atomic broadcast',
       campaign,
       becomeLeader,
     }),
@@ -120,20 +120,26 @@ function campaign(election: ScenarioElection): string | null {
     from === candidate && message.type === 'pre-vote';
   const isAsking = (): boolean => inFlight.some(isOwn) || hasEffect(election, 'scout');
   if (!expireElectionTimer(cluster, candidate, isAsking))
-    return `${cluster.label(candidate)} does not start an election`;
+    return (
+      `${cluster.label(candidate)} did not start an election; ` +
+      'only a running member that is not already leader or candidate can start one'
+    );
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} loses the pre-vote: fewer than a phase-1 quorum agree to hold an election`;
+    : `${cluster.label(candidate)} could not start phase 1: it first asks the members for support, ` +
+        'and fewer than a quorum agreed that a new leader is needed';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['slot-prepare', 'slot-promise']);
-  if (!hasEffect(election, 'adopted'))
-    return `${election.cluster.label(election.candidate)} does not get promises from a phase-1 quorum`;
+  if (!hasEffect(election, 'adopted')) return tooFewPromisesReason(election);
   deliverElectionMessages(election, ['heartbeat', 'replica-status']);
   return null;
 }
+
+const tooFewPromisesReason = ({ cluster, candidate }: ScenarioElection): string =>
+  `${cluster.label(candidate)} could not become leader: its ballot did not get promises from a quorum`;
 
 /** Fires the election timeout until the condition holds. */
 function expireElectionTimer(cluster: ScenarioCluster, node: NodeId, isSo: () => boolean): boolean {
@@ -196,7 +202,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} cannot form a cluster: it does not reach a quorum of acceptors`;
+    : `${cluster.label(candidate)} could not reach a quorum of acceptors to agree on the cluster's members`;
 }
 
 /**
@@ -219,7 +225,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
   }
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} cannot campaign: it does not reach a quorum of acceptors`;
+    : `${cluster.label(candidate)} could not reach a quorum of acceptors, so it could not start phase 1`;
 }
 
 /** Makes the candidate leader: the voters promise, and receive its first heartbeat. */
@@ -230,9 +236,7 @@ function becomeBroadcastLeader(election: ScenarioElection): string | null {
   const types: readonly MessageType[] = ['slot-prepare', 'slot-promise', 'heartbeat'];
   deliverBroadcastElection(election, others, types);
   dropNewMessages(election, others, types);
-  return hasEffect(election, 'adopted')
-    ? null
-    : `${election.cluster.label(election.candidate)} does not get promises from a quorum of acceptors`;
+  return hasEffect(election, 'adopted') ? null : tooFewPromisesReason(election);
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Message } from '../../paxos/message.js';
 import type { Datagram } from '../process.js';
 import {
   broadcastMessageSyntaxes,
+  configurationSyntaxHint,
   logMessageSyntaxes,
   messageSyntaxes,
   parseBroadcastMessage,
@@ -81,7 +82,9 @@ export function deliverEverything(
   const members = list.split(',').map((name) => cluster.nodesByName.get(name));
   const isAmong = preposition === 'among' && more.length === 0 && !members.includes(undefined);
   if (preposition !== undefined && !isAmong) {
-    return requestRejected('expected "deliver everything" or "deliver everything among NODE,NODE"');
+    return requestRejected(
+      'expected "deliver everything", or "deliver everything among NODE,NODE" for the messages between these nodes',
+    );
   }
   const isMeant = ({ from, to }: Datagram): boolean => !isAmong || (members.includes(from) && members.includes(to));
   const lines: string[] = [];
@@ -127,7 +130,9 @@ export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: 
   if (from === undefined || to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
   const message = parse(withCurrentMessageName(words.join(' '), cluster.protocol), cluster.nodesByName);
   if (message === null) {
-    return requestRejected(`"${words.join(' ')}" is not a valid message; expected one of: ${syntaxes.join(', ')}`);
+    const forms = syntaxes.map((form) => `"${form}"`).join(', ');
+    const hint = cluster.protocol === 'broadcast' ? `; ${configurationSyntaxHint}` : '';
+    return requestRejected(`"${words.join(' ')}" is not a valid message; expected one of: ${forms}${hint}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

@@ -142,10 +142,13 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
  * names a configuration, `status` is added, and `accepted` and `join` are missing.
  */
 export const broadcastMessageSyntaxes: readonly string[] = [
-  'prepare BALLOT from slot N under configuration N of ACCEPTOR ACCEPTOR ...',
+  'prepare BALLOT from slot N under CONFIGURATION',
   ...logMessageSyntaxes.filter((form) => !/^(prepare|accepted|join)\b/.test(form)),
-  'status configuration N of ACCEPTOR ACCEPTOR ... in force',
+  'status CONFIGURATION in force',
 ];
+
+export const configurationSyntaxHint =
+  'CONFIGURATION is a numbered list of the acceptors, such as "configuration 0 of a1 a2 a3"';
 
 type NodesByName = ReadonlyMap<string, NodeId>;
 

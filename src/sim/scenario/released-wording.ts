@@ -5,6 +5,7 @@
  */
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
+import { plainIgnoredReason, plainResult } from '../../views/recorded-words.js';
 import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from './selection.js';
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
@@ -51,12 +52,32 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'a trace record is missing, and another record depends on it',
     'a recorded event was caused by an event that is missing from the recording',
   ],
+  ['is told that sequence number ', 'is told that its value with sequence number '],
+  [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
+  [', not the disk that the cluster knows', ' (it has lost its original disk)'],
+  ['and the first members have not met', 'but the cluster cannot form until all its members have started'],
+  ['is asked to end its load', 'is asked to stop its stream of requests'],
+  ['is asked for a load', 'is asked to send a stream of requests'],
+  ['delays the answer to the change', 'delays its answer to the members command'],
+  [/ until (\S+) have the log$/, ' until $1 has the log'],
+  [/ from slot (\d+) with promises of (.+)$/, ' from slot $1 on, since $2 promised this ballot'],
+  [' of its chat log', ' to its copy of the chat'],
+  ['answers a read from the state below slot ', 'answers a read with the data from before slot '],
+  [
+    'but two quorums may have no member in common, so they could choose',
+    'which is too few: two quorums might have no member in common, and choose',
+  ],
+  [/ holds (?!all |them )([^;]+?) until you release them/g, ' holds all $1 messages until you release them'],
+  [/, (\S+ messages until you release them)/g, ' and $1'],
 ];
 
 /** Returns the same text for two lines that mean the same. `command` is the command that they answer. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
   const named = withNodeNumbers(withCurrentNames(withCurrentConfigurationWords(line), protocol), nodesByName);
-  const text = replacedTexts.reduce((before, [released, current]) => before.replace(released, current), named);
+  const text = replacedTexts
+    .reduce((before, [released, current]) => before.replace(released, current), named)
+    .replace(/(?<= refuses [^:]+: ).*$/, plainIgnoredReason)
+    .replace(/(?<= gets )not done: .*$/, plainResult);
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);
   if (judged === null) return text;
   const [, begin = '', sentence = ''] = judged;

@@ -147,7 +147,9 @@ function startSingleDecreeCluster(
 function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
   const late = nodesStartedLater(cluster.preset);
   if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {
-    return commandSucceeded([`${ids.map(cluster.label).join(' ')} are up, and the first members have not met`]);
+    return commandSucceeded([
+      `${ids.map(cluster.label).join(' ')} are up, but the cluster cannot form until all its members have started`,
+    ]);
   }
   bootstrapCluster(cluster.world);
   return reportClusterStarted(scenario, cluster, ids, 'know the first members');

@@ -14,6 +14,7 @@ import {
 import type { Protocol } from '../../paxos/configuration.js';
 import { noOp } from '../../paxos/command.js';
 import {
+  batchWords,
   logEffectWords,
   logRecordWords,
   logTimerWords,
@@ -201,7 +202,9 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
     case 'open-decree':
       return `opens decree ${input.decree}`;
     case 'load':
-      return input.workload === null ? 'is asked to end its load' : 'is asked for a load';
+      return input.workload === null
+        ? 'is asked to stop its stream of requests'
+        : 'is asked to send a stream of requests';
     case 'act':
       return 'prints or sends something';
     default:
@@ -269,8 +272,11 @@ export function describeEffect(
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   const value = slotValueWords(effect.decree, effect.proposal, ballotText);
-  if (effect.type === 'decide')
-    return effect.counted ? `counts a quorum for ${value}` : `is told that ${value} is decided`;
+  if (effect.type === 'decide') {
+    if (effect.counted) return `counts a quorum for ${value}`;
+    const { ballot, value: batch } = effect.proposal;
+    return `is told the decision for slot ${effect.decree}: ${batchWords(batch)} (ballot ${ballotText(ballot)})`;
+  }
   const own = effect.proposal.value === noOp ? '' : ', its own value';
   return `proposes ${value}${effect.adoptedFrom === null ? own : `, adopted from ${ballotText(effect.adoptedFrom)}`}`;
 }
@@ -282,7 +288,7 @@ const logFormatter: ProtocolFormatter = {
   record: () => null,
   effect: describeSlotEffect,
   milestoneTypes,
-  notMemberText: ', not the disk that the cluster knows',
+  notMemberText: ' (it has lost its original disk)',
   request: (value) => `propose ${shortOperation(value)}`,
   preemptedIn: () => '',
 };

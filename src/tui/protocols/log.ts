@@ -17,6 +17,7 @@ import {
   type LogClusterView,
   currentConfiguration,
 } from '../../views/node-view.js';
+import { plainMembershipProblem, plainResult } from '../../views/recorded-words.js';
 import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../views/waits.js';
 import { formatCount, formatThousands } from '../../views/words.js';
 import { type RunFacts, nodeLabelIn } from '../facts.js';
@@ -237,7 +238,7 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
       `${formatThousands(answeredOperations)}, with ${formatThousands(invokedOperations - answeredOperations)} pending`,
     ),
     ...(invokedOperations === 0 ? [] : [pageRow('last asked', lastOperation)]),
-    ...(answeredOperations === 0 ? [] : [pageRow('last answer', lastResult)]),
+    ...(answeredOperations === 0 ? [] : [pageRow('last answer', plainResult(lastResult))]),
   ];
 }
 
@@ -317,7 +318,7 @@ function operationProblem(operation: string, app: AppName): string | null {
   if (!invalidOperationPattern.test(result)) return null;
   const [verb = ''] = operation.split(/\s+/);
   const verbs = appVerbs(app);
-  if (result.startsWith('no: ')) return `${capitalized(result.slice(4))}.`;
+  if (result.startsWith('no: ')) return `${capitalized(plainResult(result).slice(4))}.`;
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
   if (form !== undefined) return `Write it like this: ${form}. Put text that contains spaces in "double quotes".`;
   return `"${verb}" is not an operation of ${app}${didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`}`;
@@ -327,7 +328,7 @@ const capitalized = (text: string): string => text.charAt(0).toUpperCase() + tex
 
 function membershipChangeProblem(operation: string, log: LogClusterView): string | null {
   const parsed = parseMembershipChange(operation);
-  if (!parsed.ok) return `${capitalized(parsed.reason)}.`;
+  if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
   const { add, remove } = parsed.change;
   const stranger = add.find(({ node }) => !replicasOf(log.settings).includes(node));
   if (stranger !== undefined) {

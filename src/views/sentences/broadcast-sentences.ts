@@ -5,7 +5,7 @@ import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { recoveredLogWords, shortOperation } from '../log-words.js';
-import { formatFirstValues, formatNodes, formatQuantity } from '../words.js';
+import { formatFirstValues, formatNodes, formatQuantity, restartText } from '../words.js';
 import {
   decisionSentences,
   infoOnce,
@@ -47,9 +47,9 @@ function inputSentence(
   if (input.type !== 'boot') return null;
   const { incarnation, recovered, canVote } = input;
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
-  const starts = incarnation === 1 ? 'starts' : `restarts as incarnation ${incarnation}`;
+  const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
-  if (role === 'c') return info(`${starts} with a new session: any value that it submits again counts as a new one`);
+  if (role === 'c') return info(`${starts} as a new client, so any value that it submits again counts as a new one`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
@@ -77,7 +77,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `learns this run's acceptors (${names}) and their disk ids; a quorum is ${quorums.phase2}`;
+      const text = `knows this run's acceptors (${names}) and which disk each uses; a quorum is ${quorums.phase2}`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

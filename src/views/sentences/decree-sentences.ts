@@ -22,7 +22,7 @@ import { findSentMessage, hasEffect, persistsRecord } from '../step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
 import { logEffectWords, logRecordWords } from '../log-words.js';
 import { ignoredReasonWords, messageWords } from '../message-words.js';
-import { formatList, formatNodes, formatProposal } from '../words.js';
+import { formatList, formatNodes, formatProposal, restartText } from '../words.js';
 
 type NodeLabel = (node: NodeId) => string;
 
@@ -63,7 +63,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       // Often this timer only sets the next timer, because the election is still in progress or already over. A step
       // that does more than that has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
-        ? info('has received no election message for a while: restarts the election')
+        ? info('has received no election message for a while, so it restarts the election')
         : null;
     case 'propose': {
       const where = input.proposer === null ? '' : ` at ${label(input.proposer)}`;
@@ -87,13 +87,13 @@ function bootSentence(
   { ballotText }: SentenceContext,
 ): Sentence {
   if (!input.canVote) {
-    const restarts = `restarts as incarnation ${input.incarnation} without its disk`;
+    const restarts = `${restartText(input.incarnation)} without its disk`;
     if (!mayVote) return info(restarts);
     return warning(`${restarts}: it may have forgotten promises, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
   const held = recoveredStateText(input.recovered, ballotText);
-  return info(`restarts as incarnation ${input.incarnation}; its disk held ${held === '' ? 'nothing yet' : held}`);
+  return info(`${restartText(input.incarnation)}; its disk held ${held === '' ? 'nothing yet' : held}`);
 }
 
 /**
@@ -104,15 +104,19 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
   const last = new Map<string, string>();
   for (const record of recovered) {
     if (!isSingleDecreeRecord(record)) last.set(record.type, logRecordWords(record, ballotText));
-    else if (record.type === 'round') last.set(record.type, `round ${record.round} (its next round will be higher)`);
-    else if (record.type === 'promised') last.set(record.type, `promised ${ballotText(record.ballot)}`);
-    else last.set(record.type, `${record.type} ${formatProposal(record.proposal, ballotText)}`);
+    else if (record.type === 'round')
+      last.set(record.type, `the round of its last ballot (${record.round}; the next will be higher)`);
+    else if (record.type === 'promised') last.set(record.type, `its promise for ballot ${ballotText(record.ballot)}`);
+    else {
+      const what = record.type === 'accepted' ? 'its vote for' : 'the decision';
+      last.set(record.type, `${what} ${formatProposal(record.proposal, ballotText)}`);
+    }
   }
   return formatList([...last.values()]);
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`gets its role from leader ${label(message.leader)}`);
+  return debug(`is told its role in Paxos by ${label(message.leader)}, the winner of the election`);
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
@@ -122,15 +126,20 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(`wins election ${effect.election}: its token has gone round the ring`);
+      return info(
+        `wins election ${effect.election}: ${tokenWords(record.node, label)} has gone round the ring of nodes`,
+      );
     case 'started':
       // Only the sentence of the leader is at level info, since all other nodes receive the same message.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`skips ${label(effect.node)}, which does not acknowledge the token`);
+      return warning(
+        `skips ${label(effect.node)} in the ring of nodes, since that node does not answer in the election`,
+      );
     case 'preempted':
       return info(
-        `${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}: waits, then tries a higher ballot`,
+        `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
+          'it waits, then tries a higher ballot',
       );
     case 'propose':
       return info(proposeText(effect, record.node, context));
@@ -257,8 +266,12 @@ function unansweredMessageSentence(
 ): Sentence | null {
   switch (message.type) {
     case 'token':
-      if (message.candidate < self) return debug(`drops token ${message.candidate}: its own token is higher`);
-      return debug(`drops token ${message.candidate}, which it has seen before`);
+      return debug(
+        `drops ${tokenWords(message.candidate, label)}, ` +
+          (message.candidate < self
+            ? 'since its own id is higher and the highest id wins'
+            : 'which it has seen before'),
+      );
     case 'promise':
     case 'accepted':
     case 'rejected':
@@ -269,7 +282,7 @@ function unansweredMessageSentence(
     case 'accept':
       return debug(`does not answer ${messageWords(message, ballotText)} from ${label(from)}`);
     case 'query':
-      return debug(`cannot answer ${label(from)}: it does not know the decision`);
+      return debug(`does not know the decision, so it cannot answer ${label(from)}`);
     default:
       return null; // These messages are acknowledgements and repeated announcements.
   }
@@ -285,7 +298,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   switch (message.type) {
     case 'token':
       return (isFirstForward(message.candidate, record) ? info : debug)(
-        tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label)),
+        tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
       // Role messages are first sent in the step that wins the election, and START in the step that starts the node. In
@@ -319,7 +332,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`asks ${formatNodes(to, label)} whether the run has started`);
+      return debug(`asks ${formatNodes(to, label)} whether the election is over, so that Paxos may start`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -329,11 +342,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string): string {
-  if (isRepeat) return `repeats token ${candidate} to ${next}`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the token "elect ${label(candidate)}"`;
+
+function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
+  const token = tokenWords(candidate, label);
+  if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `sends its token ${candidate} to ${next}`
-    : `passes token ${candidate} on to ${next}: its own token is lower`;
+    ? `sends ${token} to ${next}, the next node in the ring`
+    : `passes ${token} on to ${next}, since the highest id wins`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

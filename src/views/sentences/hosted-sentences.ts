@@ -20,7 +20,9 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
   switch (effect.type) {
     case 'print':
       if (effect.text.startsWith(brokenInvariantPrefix)) return warning(effect.text);
-      return effect.isStray ? warning(`prints a line that is not a message: ${effect.text}`) : info(`| ${effect.text}`);
+      return effect.isStray
+        ? warning(`prints a line that is not a message: "${effect.text}"`)
+        : info(`| ${effect.text}`);
     case 'send':
       return sentMessageSentence(effect, label);
     case 'decide':

@@ -9,7 +9,13 @@ import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
 import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, shortOperation } from '../log-words.js';
 import { messageWords, ignoredReasonWords } from '../message-words.js';
-import { memberChangeBlockedText, memberChangeIncompleteText, formatNodes, formatQuantity } from '../words.js';
+import {
+  memberChangeBlockedText,
+  memberChangeIncompleteText,
+  formatNodes,
+  formatQuantity,
+  quorumSizesText,
+} from '../words.js';
 import type { LogTracker } from './log-tracker.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 
@@ -69,13 +75,13 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}: ` +
+        `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}: ` +
           'an acceptor promised that higher ballot',
       );
     case 'ignored':
       return warning(
         effect.from === node
-          ? `refuses: ${effect.reason}`
+          ? `reports a problem: ${ignoredReasonWords(effect.reason, ballotText)}`
           : `ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`,
       );
   }
@@ -85,7 +91,8 @@ const leadsText = (
   { ballot, from, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'from' | 'promises'>,
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string =>
-  `leads at ${ballotText(ballot)} from slot ${from} on: ${formatNodes(nodesOfMemberIds(promises), label)} promised`;
+  `leads at ${ballotText(ballot)} from slot ${from} on, ` +
+  `since ${formatNodes(nodesOfMemberIds(promises), label)} promised this ballot`;
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
 
@@ -150,13 +157,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
         ? `tells ${receivers} who the members are`
-        : `lets ${receivers} join: ${receivers} gets the log now, and may vote once it is a member`;
+        : `lets ${receivers} join: ${receivers} gets the log now, but may vote only once it is added as a member`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
       // Only a proposer also asks whether the acceptors have a leader. Learners need no leader.
-      const leader = label(node).startsWith('p') ? ', and whether they hear a leader' : '';
+      const leader = label(node).startsWith('p') ? ', and whether they are in contact with a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(
         configuration.members.map((member) => member.node),
@@ -164,7 +171,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       );
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
-        : `asks ${names} to store the list of this run's acceptors and their disk ids`;
+        : `asks ${names} to store which acceptors vote, and with which disks, so that a lost disk is noticed`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -208,7 +215,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect';
+    const why = logTracker.lacksRule ? '' : ', to reach the slot at which the new members take over';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -302,8 +309,11 @@ export function membersSentence(
     members.map(({ node }) => node),
     label,
   );
-  const who = `the members are ${names}, with quorums of ${quorums.phase1} in phase 1 and ${quorums.phase2} in phase 2`;
-  const text = number === 0 ? who : `from slot ${from} on, ${who}; the old members still decide the earlier slots`;
+  const who = `the members are ${names} (${quorumSizesText(quorums)})`;
+  const text =
+    number === 0
+      ? `knows that ${who}`
+      : `knows that from slot ${from} on, ${who}; the old members still decide the earlier slots`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
@@ -314,13 +324,15 @@ export function blockedSentence(
   const labels = nodes.map(label);
   if (change !== undefined) {
     const operation = shortOperation(change);
-    return info(labels.length === 0 ? `${operation} continues` : memberChangeBlockedText(operation, labels));
+    return info(
+      labels.length === 0 ? `no longer delays the command (${operation})` : memberChangeBlockedText(operation, labels),
+    );
   }
   if (leaving !== undefined) {
-    const done = 'the membership change is complete: enough members have the whole log';
+    const done = 'completes the membership change: enough members have the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('no longer waits for other nodes');
+  if (labels.length === 0) return debug('has heard from all the nodes that it needs to form the cluster');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
   const text = `cannot ${isSeed ? 'form' : 'join'} the cluster without ${names}`;
@@ -331,7 +343,7 @@ type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
 
 export function snapshotSentence(effect: SnapshotEffect, { record, logTracker }: LogSentenceContext): Sentence {
   if (effect.type === 'compacted') {
-    const text = `compacts its log below slot ${effect.decree}: enough members have a snapshot of those slots`;
+    const text = `deletes the slots below ${effect.decree} from its log, since enough members have a snapshot of them`;
     return infoOnce(logTracker, text, `${record.node} compacts`);
   }
   return info(snapshotText({ ...effect, slot: effect.decree }));
@@ -346,7 +358,8 @@ const snapshotText = ({
   readonly history: number;
   readonly installed: boolean;
 }): string =>
-  `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} (history hash ${formatDigest(history)})`;
+  `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
+  `(checksum of their commands: ${formatDigest(history)})`;
 
 // Sentences about protocol events and counts. Nodes report these instead of steps at the coarser trace levels.
 
@@ -378,8 +391,8 @@ function protocolEventSentence(
 ): Sentence {
   switch (event.type) {
     case 'booted': {
-      const held = event.promised === null ? 'no promise' : `the promise of ${ballotText(event.promised)}`;
-      const slots = event.applied === 0 ? 'no slot' : `the slots below ${event.applied}`;
+      const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
+      const slots = event.applied === 0 ? 'no slot' : `the decisions up to slot ${event.applied - 1}`;
       return info(`starts; its disk held ${held} and ${slots}`);
     }
     case 'promised':
@@ -404,9 +417,12 @@ function protocolEventSentence(
 export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
   const work =
-    `${formatQuantity(steps, 'step')}, ${formatQuantity(received, 'message')} in, ` +
-    `${sent} out, ${formatQuantity(syncs, 'sync')}`;
-  const harm = lost + refused === 0 ? '' : `, ${lost} dropped by injected faults, ${refused} refused`;
+    `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
+    `sent ${sent} and synced its disk ${formatQuantity(syncs, 'time')}`;
+  const harm =
+    lost + refused === 0
+      ? ''
+      : `; it lost ${formatQuantity(lost, 'datagram')} to injected faults and refused ${refused}`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
-  return debug(`since its start: ${work}${harm}${operations}`);
+  return debug(`has ${work} since its start${harm}${operations}`);
 }

@@ -9,22 +9,22 @@ import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../sch
 import { ruleTypeName } from '../message-words.js';
 import { nodeFaultEventSentence } from '../faults/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
-import { formatList, formatNodes } from '../words.js';
+import { formatList, formatNodes, restartText } from '../words.js';
 import type { ProcessState } from '../node-view.js';
 
 export function processSentence({ event, subjectIncarnation }: ProcessRecord): Sentence {
   if (isNodeFaultEvent(event)) return nodeFaultEventSentence(event);
   switch (event.type) {
     case 'spawned':
-      return debug(`is started as process ${event.pid}, incarnation ${subjectIncarnation}`);
+      return debug(`runs as process ${event.pid} (start number ${subjectIncarnation})`);
     case 'ready': {
       // Port 0 stands for a hosted program, which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
-      if (event.port === 0) return info(`restarts as incarnation ${subjectIncarnation}`);
+      if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
-        ? `disk ${event.disk}`
-        : `disk ${event.disk}, which is not the disk that it voted with before`;
-      return debug(`is ready on port ${event.port} with ${disk}`);
+        ? `its disk has the id ${event.disk}`
+        : `its disk (id ${event.disk}) is a new one, without its earlier promises and votes`;
+      return debug(`is ready on port ${event.port}; ${disk}`);
     }
     case 'paused':
       return warning('is paused: messages to it are queued');
@@ -40,11 +40,11 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       return warning(`exited with code ${event.code ?? 'unknown'}${words}`);
     }
     case 'reporting':
-      return info(`is now connected to the dashboard (port ${event.port}, disk ${event.disk})`);
+      return info(`is now connected to the dashboard (port ${event.port}, disk id ${event.disk})`);
     case 'not-reporting':
       if (event.how === 'not yet')
         return info('is not connected yet (running nodes look for a dashboard every second)');
-      if (event.how === 'left') return info('was stopped from its own terminal; the dashboard has all its events');
+      if (event.how === 'left') return info('was stopped from its own terminal, after it had reported all its events');
       return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
   }
 }
@@ -93,11 +93,11 @@ function cutLinksText(cuts: readonly CutRule[], label: (node: NodeId) => string)
 }
 
 /**
- * Returns a text such as "loses 20 % of prepare from p0 to a3 and delays them by 10 to 20 ms". The text is empty for a
- * rule without effect.
+ * Returns a text such as "loses 20 % of all prepare messages from p0 to a3 and delays them by 10 to 20 ms". The text
+ * is empty for a rule without effect.
  */
 function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceName): string {
-  const kinds = rule.types === null ? 'all messages' : rule.types.map(ruleTypeName).join(', ');
+  const kinds = rule.types === null ? 'all messages' : `all ${formatList(rule.types.map(ruleTypeName))} messages`;
   const from = rule.from === null ? '' : ` from ${label(rule.from)}`;
   const to = rule.to === null ? '' : ` to ${label(rule.to)}`;
   let what = `${kinds}${from}${to}`;
@@ -123,8 +123,9 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 }
 
 const lossBurstText = ({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string =>
-  `loses ${formatRatio(lossRatio)} of ${what} during bursts ` +
-  `(chance per message: ${formatRatio(enterRatio)} to start a burst, ${formatRatio(leaveRatio)} to end it)`;
+  `has bursts in which it loses ${formatRatio(lossRatio)} of ${what} ` +
+  `(with each message, a burst has a ${formatRatio(enterRatio)} chance to start ` +
+  `and a ${formatRatio(leaveRatio)} chance to end)`;
 
 // The exit of a process: the node's resulting state, and a text for the screen.
 

@@ -7,7 +7,8 @@ import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effec
 import type { StepRecord } from '../../schema/trace.js';
 import { isChatPoll } from '../app-usage.js';
 import { formatSlots, recoveredLogWords, shortOperation, workloadWords } from '../log-words.js';
-import { formatNodes } from '../words.js';
+import { plainResult } from '../recorded-words.js';
+import { formatNodes, restartText } from '../words.js';
 import {
   appliedSlotsSentence,
   blockedSentence,
@@ -76,7 +77,7 @@ function bootSentence(
   { incarnation, recovered, canVote }: Extract<Input, { type: 'boot' }>,
   { record, logTracker, ballotText }: LogSentenceContext,
 ): Sentence {
-  const restarts = `restarts as incarnation ${incarnation}`;
+  const restarts = restartText(incarnation);
   const wasRunning = 'was already running when this dashboard attached';
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
@@ -85,7 +86,8 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} with a different disk: it may have forgotten promises, so it cannot vote until it is added again`,
+      `${restarts} with a different disk: it may have forgotten promises, ` +
+        'so it cannot vote until it is added as a member again',
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
@@ -137,7 +139,9 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   // A replica without other members needs no pre-vote. It prepares a ballot in the same step, and another sentence
   // describes this ballot.
   if (asked.length === 0) return null;
-  const text = `election timeout: asks ${formatNodes(asked, label)} first whether they still hear a leader (pre-vote)`;
+  const text =
+    'has not heard from a leader for a while; before it tries to lead, ' +
+    `it asks ${formatNodes(asked, label)} whether they have (pre-vote)`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 
@@ -172,7 +176,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
     case 'blocked':
       return blockedSentence(effect, logContext);
     case 'chat-log':
-      return debug(`writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} of its chat log`);
+      return debug(
+        `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} to its copy of the chat`,
+      );
     default:
       return null; // These effects are routine, or the sentence about the whole step covers them.
   }
@@ -183,18 +189,18 @@ function clientReplySentence(
   { record, logTracker }: LogSentenceContext,
 ): Sentence {
   const userOperation = logTracker.userOperation(record.node, sequence);
-  if (userOperation === null) return debug(`is answered: ${shortOperation(result)}`);
+  if (userOperation === null) return debug(`is answered: ${shortOperation(plainResult(result))}`);
   const { operation, atMs } = userOperation;
   return infoUnlessPoll(
     operation,
-    `${shortOperation(operation)}: ${result}, after ${(record.atMs - atMs).toFixed(1)} ms`,
+    `${shortOperation(operation)}: ${plainResult(result)}, after ${(record.atMs - atMs).toFixed(1)} ms`,
   );
 }
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
-function readServedSentence(index: Slot, { record, logTracker }: LogSentenceContext): Sentence {
+function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
   const state = index === 0 ? 'using the initial state' : `using the state after slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
-  const why = logTracker.lacksRule ? '' : ': a quorum has confirmed that it still leads';
+  const why = logTracker.lacksRule ? '' : `: a quorum has confirmed that ${label(record.node)} still leads`;
   return info(`answers a read ${state}${why}`);
 }

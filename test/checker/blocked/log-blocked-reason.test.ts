@@ -111,7 +111,9 @@ describe('why a log does not go on', () => {
     const change = 'members add 4 add 5';
     script.invokes(2, change);
     script.acts(r0, { type: 'blocked', nodes: [r2], change });
-    const sentence = 'members add 4 add 5 waits until r2 answers: otherwise the new members would have no quorum';
+    const sentence =
+      'the leader delays a command (members add 4 add 5) until r2 answers; ' +
+      'without that, the change would leave no working quorum';
     const obstacles = obstaclesIn(script.records);
     expect(obstacles.reasonText()).toBe(sentence);
     expect(obstacles.fork().reasonText()).toBe(sentence);

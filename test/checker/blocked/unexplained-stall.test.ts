@@ -57,7 +57,7 @@ describe('a client waits and nothing moves', () => {
     script.supervisor({ kind: 'faults', settings: { seed: 1, rules, groups: [] } });
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('the network loses 100 % of accepted');
+    expect(stuck).toBe('the network loses 100 % of all accepted messages');
     expect(violations).toEqual([]);
   });
 

@@ -48,7 +48,7 @@ describe('lead', () => {
   test('brings a table in force and plays the election, with those that are named alone', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
-    expect(said.at(-1)).toBe('p1 leads at 1.p1 from slot 0 with promises of a1 and a3');
+    expect(said.at(-1)).toBe('p1 leads at 1.p1 from slot 0 on, since a1 and a3 promised this ballot');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });
@@ -66,7 +66,9 @@ describe('lead', () => {
   });
 
   test('is refused where no quorum would follow, or nobody could lead', () => {
-    expect(failure(cluster, 'lead p1 with a1')).toBe('p1 cannot campaign: it does not reach a quorum of acceptors');
+    expect(failure(cluster, 'lead p1 with a1')).toBe(
+      'p1 could not reach a quorum of acceptors, so it could not start phase 1',
+    );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe('a3 hears a leader');
   });
@@ -77,7 +79,7 @@ describe('a value', () => {
     const said = lastSaid('start l1', 'lead p1', 'submit c1 value=grün ja', 'quietly deliver everything');
     expect(said).toContain('p1 counts a quorum for 1.p1 = grün ja in slot 0');
     expect(said).toContain('l1 prints grün ja');
-    expect(said).toContain('c1 is told that sequence number 1 is decided');
+    expect(said).toContain('c1 is told that its value with sequence number 1 is decided');
     expect(lastSaid('lead p1', 'submit c1 value=grün', 'deliver c1->p1 submit grün')[0]).toMatch(/^p1 receives/);
   });
 
@@ -117,8 +119,12 @@ describe('a proposer that is started twice', () => {
   });
 
   test('is none of a log, where its port is taken', () => {
-    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(/: only broadcast proposers can be started twice$/);
-    expect(failure(cluster, 'start a1 again')).toMatch(/: only broadcast proposers can be started twice$/);
+    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(
+      / cannot run twice, .*; only a proposer of an atomic broadcast can$/,
+    );
+    expect(failure(cluster, 'start a1 again')).toMatch(
+      / cannot run twice, .*; only a proposer of an atomic broadcast can$/,
+    );
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
   });
@@ -135,7 +141,9 @@ describe('nodes that come late', () => {
 
   test('of a log found it when they come', () => {
     const { blocks } = replayed(['cluster replicas=3 late=r2', 'start r2', 'quietly deliver everything']);
-    expect(blocks[0]?.actualLines).toEqual(['r0 r1 c3 are up, and the first members have not met']);
+    expect(blocks[0]?.actualLines).toEqual([
+      'r0 r1 c3 are up, but the cluster cannot form until all its members have started',
+    ]);
     expect(blocks.at(-1)?.actualLines).toContain('r0 knows configuration 0 from slot 0: r0, r1, r2');
   });
 
@@ -147,7 +155,7 @@ describe('nodes that come late', () => {
 test('by hand each start is told that its disk has the seat', () => {
   const said = (words: string) =>
     replayed([`cluster replicas=3${words}`, 'restart r0 wiped']).blocks.at(-1)?.actualLines;
-  expect(said('')).toContain('r0 starts with an empty disk, not the disk that the cluster knows');
+  expect(said('')).toContain('r0 starts with an empty disk (it has lost its original disk)');
   expect(said(' by-hand')).toContain('r0 starts with an empty disk');
 });
 
@@ -160,7 +168,7 @@ test('a message of a broadcast may be put into flight by hand, as far as a hand 
     expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is not a valid message');
   }
   expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain(
-    'is not a valid message; expected one of: prepare BALLOT',
+    'is not a valid message; expected one of: "prepare BALLOT',
   );
 });
 
@@ -168,7 +176,10 @@ test.each([
   ['cluster broadcast replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to 19)'],
   ['cluster broadcast acceptors=3 acceptors-max=2', 'expected proposers=N,'],
   ['cluster broadcast proposers=20', 'expected proposers=N,'],
-])('%s is refused', (line, reason) => expect(failure(line).startsWith(reason)).toBe(true));
+])('%s is refused', (line, reason) => {
+  const start = `"${line.slice('cluster '.length)}" is not valid for a cluster; ${reason}`;
+  expect(failure(line).startsWith(start)).toBe(true);
+});
 
 describe('wait', () => {
   test('lets the world move by itself, as far as somebody is there', () => {
@@ -191,9 +202,11 @@ test('found brings a table in force, and nobody leads', () => {
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 cannot form a cluster: it does not reach a quorum of acceptors',
+    "p1 could not reach a quorum of acceptors to agree on the cluster's members",
   );
-  expect(failure('cluster replicas=3', 'found r0')).toBe('the command "found" exists only in a broadcast');
+  expect(failure('cluster replicas=3', 'found r0')).toBe(
+    'the command "found", which forms a new cluster, exists only in an atomic broadcast',
+  );
 });
 
 test('everything among some nodes leaves all else in flight', () => {
@@ -202,5 +215,5 @@ test('everything among some nodes leaves all else in flight', () => {
     'p1 -> a2, a3 acceptor-probe who is there?',
     'a1 -> p2 status hears no leader, no configuration',
   ]);
-  expect(failure(cluster, 'deliver everything among p1,x9')).toMatch(/^expected "deliver everything" or /);
+  expect(failure(cluster, 'deliver everything among p1,x9')).toMatch(/^expected "deliver everything", or /);
 });

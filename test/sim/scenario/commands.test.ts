@@ -275,22 +275,29 @@ describe('what cannot be done is refused with its line', () => {
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
     ['deliver all from=a9', 'no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
-    ['timer p0 back-off', 'no timer of p0 matches "back-off"; its timers: (nothing)'],
+    ['timer p0 back-off', 'no timer of p0 matches "back-off"; it has no timer set'],
     ['crash a9', 'no node is called "a9", expected one of p0, p1, '],
     ['crash a2 softly', 'expected "crash a2" or "crash a2 written"'],
     ['propose c6 value=x at=p0', 'expected "propose CLIENT value=VALUE"'],
     ['restart a2 twice', 'expected "restart a2" or "restart a2 wiped"'],
-    ['inject p0->a2 shrug', '"shrug" is not a valid message; expected one of: request VALUE, '],
+    ['inject p0->a2 shrug', '"shrug" is not a valid message; expected one of: "request VALUE", '],
     ['inject p0 prepare 1.p0', 'expected "FROM->TO", got "p0"'],
     ['propose c6', 'expected "propose CLIENT value=VALUE"'],
     ['propose c6 value=x to=p9', 'no node is called "p9"'],
     ['open-decree next', 'expected "open-decree NUMBER"'],
-    ['cluster observers=5', 'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES'],
+    [
+      'cluster observers=5',
+      '"observers=5" is not valid for a cluster; expected proposers=N, ' +
+        'acceptors=N, learners=N, clients=N, friends=NAMES',
+    ],
     ['cluster friends=5', 'expected names of up to 12 letters in friends=, found "5"'],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
-    ['cluster friends=Amy crash=Ben:before-send:promise:1', 'expected proposers=N,'],
-    ['cluster crash=a2:now:promise:1', 'expected proposers=N,'],
+    [
+      'cluster friends=Amy crash=Ben:before-send:promise:1',
+      '"crash=Ben:before-send:promise:1" is not valid for a cluster; expected proposers=N,',
+    ],
+    ['cluster crash=a2:now:promise:1', '"crash=a2:now:promise:1" is not valid for a cluster; expected proposers=N,'],
   ])('%s', (command, reason) => {
     const { line, reason: told } = failure(command);
     expect(line).toBe(3);

@@ -24,14 +24,14 @@ describe('lead', () => {
       'r0 campaigns at 1.r0 from slot 0',
       'r1 follows 1.r0',
       'r2 follows 1.r0',
-      'r0 leads at 1.r0 from slot 0 with promises of r0 and r1',
+      'r0 leads at 1.r0 from slot 0 on, since r0 and r1 promised this ballot',
     ]);
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
   test('takes the promises of those that are named alone, of whom nobody hears a leader any more', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
-    expect(said).toContain('r2 leads at 2.r2 from slot 0 with promises of r2 and r1');
+    expect(said).toContain('r2 leads at 2.r2 from slot 0 on, since r2 and r1 promised this ballot');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 
@@ -46,9 +46,12 @@ describe('lead', () => {
   test('is refused where no quorum would follow', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 loses the pre-vote: fewer than a phase-1 quorum agree to hold an election',
+      'r0 could not start phase 1: it first asks the members for support, ' +
+        'and fewer than a quorum agreed that a new leader is needed',
     );
-    expect(failure('lead r3 with r1,r2')).toBe('r3 does not start an election');
+    expect(failure('lead r3 with r1,r2')).toBe(
+      'r3 did not start an election; only a running member that is not already leader or candidate can start one',
+    );
     expect(failure('lead r7')).toMatch(/^no node is called "r7", expected one of r0, r1, r2, r3, c4$/);
     expect(failure('lead r0 by r1')).toBe('expected "r0 with NODE,NODE"');
   });

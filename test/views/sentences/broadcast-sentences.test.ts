@@ -29,11 +29,14 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 
 test('tells who leads and why, in the order in which it comes about', () => {
   const steps = [
-    /^p\d asks which acceptors are running, and whether they hear a leader$/,
-    /^p\d asks a1, a2, a3 to store the list of this run's acceptors/,
+    /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
+    /^p\d asks a1, a2, a3 to store which acceptors vote, and with which disks/,
     /^p\d prepares \d+\.p\d: asks for promises for all slots from 0 on \(phase 1\)$/,
     /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
-    /^p\d leads at \d+\.p\d from slot 0 on: a\d, a\d(, a\d)? promised; from now on each value needs only phase 2$/,
+    new RegExp(
+      /^p\d leads at \d+\.p\d from slot 0 on, since a\d, a\d(, a\d)? promised this ballot; /.source +
+        'from now on each value needs only phase 2$',
+    ),
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
   expect(places).not.toContain(-1);
@@ -62,7 +65,7 @@ describe('learners', () => {
   });
 
   test('that come back say that they print anew', () => {
-    expect(told).toContain('l1 restarts as incarnation 2 and prints all values again from the beginning');
+    expect(told).toContain('l1 restarts (start number 2) and prints all values again from the beginning');
   });
 });
 

@@ -74,7 +74,7 @@ test('a duel reads like the paper', () => {
     'p1 prepares 2.p1: asks a2, a3, a4 for promises',
     'a3 promises 2.p1 to p1; had accepted 1.p0 = x',
     'a3 rejects prepare 1.p0 of p0: it has promised 2.p1 to p1',
-    'p0 1.p0 is pre-empted by 2.p1: waits, then tries a higher ballot',
+    'p0 sees that 1.p0 is pre-empted by 2.p1; it waits, then tries a higher ballot',
     'a4 promises 2.p1 to p1; had accepted nothing',
     'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, which a3 had accepted in 1.p0',
   ]);
@@ -97,18 +97,18 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 sends its token 5 to p0',
+      'l5 sends the token "elect l5" to p0, the next node in the ring',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes token 5 on to p1: its own token is lower',
-      'p0 sends its token 0 to p1',
-      'p1 drops token 0: its own token is higher',
+      'p0 passes the token "elect l5" on to p1, since the highest id wins',
+      'p0 sends the token "elect p0" to p1, the next node in the ring',
+      'p1 drops the token "elect p0", since its own id is higher and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: its token has gone round the ring',
+      'p1 wins election 1: the token "elect p1" has gone round the ring of nodes',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes token 5 on to p1: its own token is lower',
-      'p1 wins election 1: its token has gone round the ring',
+      'p0 passes the token "elect l5" on to p1, since the highest id wins',
+      'p1 wins election 1: the token "elect p1" has gone round the ring of nodes',
       'p1 gives p0 their roles',
     ]);
   });
@@ -127,12 +127,14 @@ describe('the election', () => {
   test('a silent neighbour is passed over, and an election that stops is repeated', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 skips p1, which does not acknowledge the token');
+    expect(lastOf(script, 'warning')).toBe(
+      'p0 skips p1 in the ring of nodes, since that node does not answer in the election',
+    );
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
     script.step(p0, { type: 'timer', timer }, [send([p1], token(p0))], null);
-    expect(lastOf(script, 'info')).toBe('p0 has received no election message for a while: restarts the election');
+    expect(lastOf(script, 'info')).toBe('p0 has received no election message for a while, so it restarts the election');
   });
 });
 
@@ -142,7 +144,7 @@ describe('what is said twice is told in a low voice', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 the decision: x', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['asks a2 whether the run has started', { type: 'start-query' }],
+    ['asks a2 whether the election is over, so that Paxos may start', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -177,18 +179,18 @@ describe('starts and ends', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts as incarnation 2; its disk held round 3 (its next round will be ' +
-        'higher), promised 1.p0 and accepted 1.p0 = x',
+      'a2 restarts (start number 2); its disk held the round of its last ballot (3; the next will be ' +
+        'higher), its promise for ballot 1.p0 and its vote for 1.p0 = x',
     );
     script.restarts(a3, []);
-    expect(lastOf(script)).toBe('a3 restarts as incarnation 2; its disk held nothing yet');
+    expect(lastOf(script)).toBe('a3 restarts (start number 2); its disk held nothing yet');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts as incarnation 2 without its disk: it may have forgotten ' +
+      'a4 restarts (start number 2) without its disk: it may have forgotten ' +
         'promises, so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
-    expect(lastOf(script, 'info')).toBe('c6 restarts as incarnation 2 without its disk');
+    expect(lastOf(script, 'info')).toBe('c6 restarts (start number 2) without its disk');
   });
 
   test.each([
@@ -210,7 +212,8 @@ describe('users, faults and refusals', () => {
   test.each([
     ['the network loses 20 % of all messages', [{ ...noFault, lossRatio: 0.2 }]],
     [
-      'the network loses 0.5 % of prepare, accept from p0 to a2 and delays them by 10 to 20 ms at full pace',
+      'the network loses 0.5 % of all prepare and accept messages from p0 to a2 ' +
+        'and delays them by 10 to 20 ms at full pace',
       [
         {
           ...noFault,
@@ -224,7 +227,7 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network duplicates 100 % of all messages to a3; delays accept by 150 ms at full pace',
+      'the network duplicates 100 % of all messages to a3; delays all accept messages by 150 ms at full pace',
       [
         { ...noFault, to: a3, duplicateRatio: 1 },
         { ...noFault, types: ['accept'], delayMinMs: 150, delayMaxMs: 150 },
@@ -232,8 +235,9 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order; ' +
-        'loses 100 % of accept during bursts (chance per message: 5 % to start a burst, 25 % to end it); holds ' +
-        'prepare to a3 until you release them',
+        'has bursts in which it loses 100 % of all accept messages ' +
+        '(with each message, a burst has a 5 % chance to start and a 25 % chance to end); ' +
+        'holds all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
         { ...noFault, types: ['accept'], burst: { enterRatio: 0.05, leaveRatio: 0.25, lossRatio: 1 } },
@@ -254,8 +258,8 @@ describe('users, faults and refusals', () => {
     const newer = { ...details, reason: 'other version', found: 'message 41' } as const;
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
-      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: garbage',
-      'a2 refuses 900 datagrams, the last one from 127.0.0.1:5000: garbage',
+      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: it is not a valid message',
+      'a2 refuses 900 datagrams, the last one from 127.0.0.1:5000: it is not a valid message',
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: other version (message ' +
         '41), so start all nodes with the same version of paxos-tui',
     ]);
@@ -272,7 +276,8 @@ describe('users, faults and refusals', () => {
     expect(logOf(script.records).slice(1)).toEqual([
       'c6 is asked to propose 7 at p1',
       'c6 asks p1 instead of p0, which does not answer',
-      'c6 ignores a message from l5: a decision that contradicts the known one: x',
+      'c6 ignores a message from l5: the message reports a different decision, ' +
+        'but this node already knows that the decision is x',
       'decree 1 is open: the nodes can now agree on the next value',
       'the pace is slow',
       'look here',

@@ -86,7 +86,7 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       "r0 holds c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read using the state after slot 2: a quorum has confirmed that it still leads',
+      'r0 answers a read using the state after slot 2: a quorum has confirmed that r0 still leads',
     ]);
   });
 
@@ -116,7 +116,7 @@ describe('a replica that starts again', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts as incarnation 2; its disk held the promise of 1.r0, ' +
+      'r1 restarts (start number 2); its disk held its promise for ballot 1.r0, ' +
         'its votes up to slot 5 and decisions up to slot 4',
     ]);
   });
@@ -124,8 +124,8 @@ describe('a replica that starts again', () => {
   test('on another disk has no vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts as incarnation 2 with a different disk: it may have forgotten promises, ' +
-        'so it cannot vote until it is added again',
+      'r1 restarts (start number 2) with a different disk: it may have forgotten promises, ' +
+        'so it cannot vote until it is added as a member again',
     ]);
   });
 });
@@ -138,7 +138,7 @@ test('newcomers are welcomed in other words than the first members', () => {
   });
   expect(lines).toEqual([
     'r0 tells r1, r2 who the members are',
-    'r0 lets r3 join: r3 gets the log now, and may vote once it is a member',
+    'r0 lets r3 join: r3 gets the log now, but may vote only once it is added as a member',
   ]);
 });
 
@@ -157,7 +157,7 @@ test('at trace level decisions leaders, members and snapshots are told, slots ar
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads at 2.r1 from slot 4 on: r1, r2 promised');
+  expect(linesOf(records).at(-1)).toBe('r1 leads at 2.r1 from slot 4 on, since r1, r2 promised this ballot');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 applies slots 4-5');
 });
 

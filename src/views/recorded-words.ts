@@ -1,0 +1,168 @@
+/**
+ * Plain wording for texts of the protocol code that are data, and so must never change: the results of the state
+ * machine, which all replicas must compute alike, and the reasons for ignoring a message, which a replay compares with
+ * the recording. A text that is not listed here is shown as it is.
+ */
+
+/** A pattern for the whole text, and its replacement. No replacement may match a pattern again. */
+type Rewording = readonly [recorded: RegExp, shown: string];
+
+function reword(text: string, rewordings: readonly Rewording[]): string {
+  const rewording = rewordings.find(([recorded]) => recorded.test(text));
+  return rewording === undefined ? text : text.replace(...rewording);
+}
+
+// Results of operations.
+
+const membershipProblems: readonly Rewording[] = [
+  [
+    /^node (\d+) has not asked to join; start it, then ask again$/,
+    'the leader has no request to join from node $1; start that node, then repeat this command',
+  ],
+  [
+    /^node (\d+) is a member with another disk; remove it in the same command$/,
+    'node $1 is still listed as a member with its old disk; to replace that entry, send "members remove $1 add $1"',
+  ],
+  [
+    /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
+    'quorums of $1 in phase 1 and $2 in phase 2 need more members than the $3 that the cluster would have',
+  ],
+  [
+    /^quorums (\d+)\+(\d+) need not meet among (\d+) members$/,
+    'among $3 members, quorums of $1 in phase 1 and $2 in phase 2 might not overlap; ' +
+      'the two sizes must add up to more than $3',
+  ],
+  [
+    /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
+    'expected "members" and then one or more of "add NODE", "remove NODE" and "quorums 2+2" ' +
+      '(the quorum sizes of phase 1 and phase 2)',
+  ],
+  [
+    /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
+    'cannot add $1: expected a node number below $2, such as 3, or a number with a disk id, such as $3',
+  ],
+  [
+    /^(".*") is no node to remove: expected a number below (\d+)$/,
+    'cannot remove $1: expected a node number below $2, such as 3',
+  ],
+  [
+    /^(".*") are no quorums: expected phase 1 and phase 2, as 2\+2$/,
+    'expected two quorum sizes, for phase 1 and phase 2, as in "quorums 2+2", but found $1',
+  ],
+];
+
+/** Says in plain words why a `members` command is invalid. */
+export const plainMembershipProblem = (reason: string): string => reword(reason, membershipProblems);
+
+const appResults: readonly Rewording[] = [
+  [/^not understood: ((?:open ACCOUNT|put KEY VALUE|read), .*) or (.*)$/, 'not understood; expected one of: $1, $2'],
+  [
+    /^not understood: an operation is one line; words with spaces go in "double quotes"$/,
+    'not understood; write the operation on one line, and put "double quotes" around any text that has spaces',
+  ],
+  [
+    /^no: an amount is a whole number from 1 on, of at most ten digits$/,
+    'no: an amount must be a positive whole number with at most ten digits',
+  ],
+  [/^no: a value has at most (\d+) characters$/, 'no: a value may have at most $1 characters'],
+  [/^no: it has no value$/, 'no: this key does not exist'],
+];
+
+const notDone = 'not done: ';
+
+/** Returns the result of an operation as it is shown to a person. Programs get the result itself. */
+export const plainResult = (result: string): string =>
+  result.startsWith(notDone)
+    ? notDone + plainMembershipProblem(result.slice(notDone.length))
+    : reword(result, appResults);
+
+// Reasons for ignoring a message.
+
+const stopped = 'so this replica stops; its disk must not be used again';
+
+/**
+ * Scenarios contain these words. Keep the numbers of each reason, and add no quotes: older scenarios are compared by
+ * these facts (src/sim/scenario/released-wording.ts).
+ */
+const ignoredReasons: readonly Rewording[] = [
+  [
+    /^an? (prepare|accept) from a node that does not own its ballot$/,
+    'the ballot in this $1 message does not belong to its sender, or the sender is not a proposer',
+  ],
+  [
+    /^(prepare|accept) (\S+) from a node that does not own this ballot$/,
+    'this $1 message uses ballot $2, which does not belong to its sender',
+  ],
+  [
+    /^accept (\S+) with a second value in one ballot$/,
+    'it has already accepted a different value in ballot $1, and a ballot may have only one value',
+  ],
+  [
+    /^accept (\S+) with a second value in slot (\d+)$/,
+    'slot $2 already has a different value in ballot $1, and a ballot may have only one value per slot',
+  ],
+  [
+    /^accept (\S+) with another value than the decided one in slot (\d+)$/,
+    'ballot $1 proposes a value for slot $2, but a different value is already decided there',
+  ],
+  [/^a (promise|accepted|rejected) from a node that is not an acceptor$/, 'only acceptors may send $1 messages'],
+  [/^a decision from a node that is neither learner nor proposer$/, 'only learners and proposers may send a decision'],
+  [
+    /^a decision that contradicts the known one: (.*)$/,
+    'the message reports a different decision, but this node already knows that the decision is $1',
+  ],
+  [
+    /^asked to vote, but this node has lost the disk with its promises$/,
+    'it has lost the disk with its promises, so it must not promise or vote',
+  ],
+  [
+    /^acceptor (\d+) does not vote, as the configuration lists a different disk$/,
+    'the cluster knows this acceptor (id $1) by another disk, so it may have forgotten promises and must not vote',
+  ],
+  [
+    /^a prepare without a configuration: its proposer runs an earlier version$/,
+    'this prepare message does not list the acceptors, so its sender runs an older version of paxos-tui',
+  ],
+  [
+    /^a (role assignment|START) whose lists are not those of this configuration$/,
+    'this $1 message names other proposers, acceptors or learners than this node was started with',
+  ],
+  [
+    /^this cluster hosts no programs$/,
+    'the message is meant for a program run by paxos-tui host, but this cluster runs single-decree Paxos',
+  ],
+  [
+    /^(\S+): this cluster has no log$/,
+    '$1 messages belong to a replicated log or an atomic broadcast, but this cluster runs single-decree Paxos',
+  ],
+  [/^(\S+): this cluster replicates a log$/, '$1 messages are not used in a replicated log'],
+  [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
+  [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
+  [/^the log of another run of this cluster$/, 'the sender has a different log, from another run of this cluster'],
+  [
+    /^the snapshot of the slots below (\d+) does not match its digest$/,
+    'the snapshot of the slots below $1 arrived damaged (its checksum is wrong)',
+  ],
+  [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
+  [
+    /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
+    'cannot join the cluster through replica $1, which is not a member itself; ' +
+      'start a replica that is a member, or stop all replicas to begin a new log',
+  ],
+  [
+    /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
+    `its log of the slots below $2 differs from the logs of other replicas ($1), ${stopped}`,
+  ],
+  [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
+  [
+    /^this session has ended; restart the client$/,
+    'this client has ended its session with the cluster, so it sends no more operations; restart it',
+  ],
+  [
+    /^there is no replica (\d+) in this cluster$/,
+    'the operation is not sent, since it adds replica $1, which does not exist in this cluster',
+  ],
+];
+
+/** Says in plain words why a node ignored a message or an operation. */
+export const plainIgnoredReason = (reason: string): string => reword(reason, ignoredReasons);

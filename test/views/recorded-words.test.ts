@@ -1,0 +1,31 @@
+/** Results and reasons are data. People are shown plainer words for them. */
+import { expect, test } from 'vitest';
+import { parseMembershipChange } from '../../src/paxos/log/membership.js';
+import { startApp } from '../../src/paxos/log/state-machine.js';
+import { plainIgnoredReason, plainMembershipProblem, plainResult } from '../../src/views/recorded-words.js';
+
+test.each([
+  ['members', 'expected "members" and then one or more of'],
+  ['members add x', 'cannot add "x": expected a node number below 100'],
+  ['members remove x', 'cannot remove "x": expected a node number below 100'],
+  ['members quorums 2', 'expected two quorum sizes'],
+])('the mistake in %s is explained', (operation, words) => {
+  const parsed = parseMembershipChange(operation);
+  expect(parsed.ok ? '' : plainMembershipProblem(parsed.reason)).toContain(words);
+});
+
+test('quorum sizes are shown with their phases', () => {
+  expect(plainResult('not done: quorums 1+2 need not meet among 3 members')).toBe(
+    'not done: among 3 members, quorums of 1 in phase 1 and 2 in phase 2 might not overlap; ' +
+      'the two sizes must add up to more than 3',
+  );
+});
+
+test.each(['kv', 'bank', 'register'] as const)('the list of operations of %s is marked as expected', (app) => {
+  expect(plainResult(startApp(app, null).execute('nonsense'))).toMatch(/^not understood; expected one of: /);
+});
+
+test('other texts stay as they are', () => {
+  for (const result of ['ok', 'not done: nobody would be left']) expect(plainResult(result)).toBe(result);
+  expect(plainIgnoredReason('the operation is empty')).toBe('the operation is empty');
+});
