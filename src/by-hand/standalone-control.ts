@@ -54,7 +54,7 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause and resume it in its own terminal');
       case 'next-decree':
-        return requestRejected('a replicated log has slots instead of decrees: propose a command');
+        return requestRejected('a replicated log needs no new decree: propose a command, and it gets the next slot');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

@@ -209,11 +209,11 @@ async function openHostSocket(
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const sentence =
-      `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ` + `${replicaIdHint(ownIndex, hosts, places)}`;
+    const hint = replicaIdHint(ownIndex, hosts, places);
+    const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `, since this replica belongs on another host (${hosts[ownIndex]})` : '';
+  const whose = isStray ? `, none of which is its address in the config file (${hosts[ownIndex]})` : '';
   const all = `port ${socket.port} on all addresses of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
@@ -225,8 +225,9 @@ async function openHostSocket(
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
-    ? `the config file does not list this host; to run replica ${own} here, first stop it on ${hosts[own]}`
-    : `this host is ${hosts[fitting]}, so use --id ${fitting} instead of --id ${own}`;
+    ? `to move replica ${own} to this host, which is not in the config file, first stop it on ${hosts[own]}`
+    : `the config file gives this host (${hosts[fitting]}) replica ${fitting}, ` +
+        `so use --id ${fitting} instead of --id ${own}`;
 }
 
 /** Opens disk and chat log, and connects the worker to the socket. If they cannot be opened, the socket is closed. */

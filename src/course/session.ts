@@ -198,7 +198,7 @@ class CourseSession {
     this.#run.guard.addGroup(this.#relay.pid);
     if (!this.#relay.isMulticastLocal && !this.plan.allowsExternalTraffic) return failed(externalTrafficText);
     if (this.#relay.commandPrefix.length === 0)
-      this.#run.note('info', "cannot create a separate network: the programs use this machine's network");
+      this.#run.note('info', "cannot isolate the programs in their own network, so they run on this machine's network");
     try {
       for (const folder of new Set(this.#programs.nodes.map(({ name }) => this.#folderOf(name)))) {
         copyFolder(this.plan.folder, folder);
@@ -289,8 +289,8 @@ class CourseSession {
       const how = `${script} ended ${exitText(first)} before it opened a socket for its multicast group`;
       return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
-    const silent = `${name} opened no socket for a multicast group within ${listenTimeoutMs / 1_000} s`;
-    const expected = `it must listen on the port for ${role} in its config file`;
+    const silent = `${name} did not start to listen for multicast messages within ${listenTimeoutMs / 1_000} s`;
+    const expected = `it must use the port that its config file gives in the line "${role}"`;
     return { reason: `${silent}: ${expected}${lastError}`, problem: 'late' };
   }
 
@@ -303,8 +303,8 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const what = `${name} leaves processes behind, since the harness stops only commands that contain the config path`;
-    this.#run.note('warning', `${what}: ${truncateText(first, 80)}${more}`);
+    const why = "The course's test scripts stop only processes that have the config file's path in their command line";
+    this.#run.note('warning', `${name} leaves processes behind: ${truncateText(first, 80)}${more}. ${why}`);
   }
 
   async #runClients(): Promise<void> {
@@ -483,13 +483,17 @@ class CourseSession {
 
   #handleRelayEvent(event: RelayEvent): void {
     if (event.type === 'opened') this.#onRelayOpened(null);
-    if (event.type === 'failed') this.#onRelayOpened(`the relay cannot join its multicast groups: ${event.reason}`);
+    if (event.type === 'failed')
+      this.#onRelayOpened(`cannot receive the programs' multicast messages; the system reports "${event.reason}"`);
     const node = 'node' in event ? this.#programs.find(event.node) : undefined;
     if (node === undefined) return;
     if (event.type === 'listens') node.onListening();
     if (event.type === 'deaf') {
-      const why = `messages from ${node.name} to other ${node.role} are lost`;
-      this.#run.note('warning', `${why}: the relay needs Perl or Node 22.12 to share a port with this program`);
+      this.#run.note(
+        'warning',
+        `messages from ${node.name} to other ${node.role} are lost: to forward them, paxos-tui must listen on the ` +
+          `same port as ${node.name}, and it could not. Install Perl, or Node.js 22.12 or later; either can do that`,
+      );
     }
     if (event.type === 'overflow') {
       const lost = formatQuantity(event.datagrams, 'datagram');
@@ -523,7 +527,7 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'its own copy bypasses the relay, so it is never lost or delayed';
+    const limit = 'its messages to itself do not pass through paxos-tui, so they are never lost or delayed';
     this.#run.note('info', `${name} multicasts to all ${role}, including itself: ${limit}`);
   }
 
@@ -549,9 +553,9 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "the programs' datagrams would leave this machine: no separate network can be created, and there is no loopback\n" +
-  'route for 239.0.0.0/8. Add one (ip route add 239.0.0.0/8 dev lo src 127.0.0.1), or let the datagrams leave ' +
-  'with --may-leave';
+  "the programs' multicast messages could reach other computers, since no isolated network can be created here " +
+  'and no route keeps them on this machine\n' +
+  'to add such a route, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1"; to run anyway, add --may-leave';
 
 /**
  * Returns a multicast address and ports that only this program uses. The ports must differ too, since some programs

@@ -105,16 +105,16 @@ function handleRequest<Node extends ProgramNode>(
     case 'held': {
       const isThere = network.release(request.node, request.message, request.how);
       const label = labelOf(preset.configuration, request.node);
-      return isThere ? requestAccepted : requestRejected(`${label} no longer holds this message`);
+      return isThere ? requestAccepted : requestRejected(`this message to ${label} is no longer held back`);
     }
     case 'propose':
       return options.propose(request.value, request.client);
     case 'pace':
-      return requestRejected('the pace of hosted programs cannot be changed: delay their messages instead');
+      return requestRejected('your own programs cannot be slowed down or sped up: delay their messages instead');
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('hosted programs have no decrees');
+      return requestRejected('the dashboard cannot make your own programs start a new instance of Paxos');
   }
 }
 
@@ -124,7 +124,7 @@ function handleRequest<Node extends ProgramNode>(
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)
-    ? `${labelOf(layout, node)} runs inside paxos-tui and has no process of its own`
+    ? `${labelOf(layout, node)} is a built-in client or service, so it has no process of its own`
     : unknownNodeText(node);
 
 function setFaults<Node extends ProgramNode>(

@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../schema/session.js';
+import { formatQuantity } from '../views/words.js';
 import type { HostedRun } from './hosted-run.js';
 import { createProgramOutput } from './program-output.js';
 import { Program, type ProgramExit, type ProgramOptions } from './program.js';
@@ -42,7 +43,8 @@ export type StartFailure = { readonly reason: string; readonly problem: 'no such
 export function summarizeFailures(results: readonly (StartFailure | null)[]): StartFailure | null {
   const [first, ...others] = results.filter((failure) => failure !== null);
   if (first === undefined || others.length === 0) return first ?? null;
-  return { ...first, reason: `${first.reason}; ${others.length} more did not start either` };
+  const more = formatQuantity(others.length, 'more program');
+  return { ...first, reason: `${first.reason}; ${more} did not start either` };
 }
 
 type ProgramsOptions<Node extends ProgramNode> = {
@@ -137,8 +139,7 @@ export class HostedPrograms<Node extends ProgramNode> {
     if (program !== null && program.requestedEnd === null) this.signal(node, 'kill');
     await node.exited;
     if (run.isClosed) return requestRejected('the run has ended');
-    if (node.incarnation !== incarnation)
-      return requestRejected(`${node.name} has already been restarted by another request`);
+    if (node.incarnation !== incarnation) return requestRejected(`${node.name} was already being restarted`);
     const failure = await start(node);
     if (failure === null) return requestAccepted;
     run.note('warning', failure.reason);

@@ -64,7 +64,7 @@ export async function waitForStart<Answer>(
 const markerEnvironmentVariable = 'PAXOS_TUI_HOSTED';
 const machineLoadIntervalMs = 1_000;
 const processorShortageTexts = {
-  ours: 'a request got no answer, and the hosted programs use all processors of this machine',
+  ours: 'a request got no answer, perhaps because your programs keep all CPUs of this machine busy',
   theirs: 'a request got no answer, perhaps because other programs keep this machine busy',
 };
 const withdrawnWarningPrefix = 'no longer true: ';
@@ -149,7 +149,7 @@ export class HostedRun {
   extendTimeLimit(limitMs: number): boolean {
     if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
     this.#extensions++;
-    const why = 'other programs keep this machine busy, and this run has no result yet';
+    const why = 'this run has no result yet, perhaps because other programs keep this machine busy';
     this.note('info', `${why}: extending the run by ${limitMs / 1_000} s`);
     return true;
   }
@@ -203,7 +203,7 @@ export class HostedRun {
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;
-    this.note('info', `${how}: the programs may exit now`);
+    this.note('info', `${how}: from now on, the programs are allowed to exit`);
     this.#resolveFinished(atMs);
   }
 

@@ -33,7 +33,7 @@ import {
   summarizeFailures,
 } from './hosted-programs.js';
 import { HostedRun, type HostedRunOptions } from './hosted-run.js';
-import { parseProgramLine } from './line.js';
+import { invalidLineText, parseProgramLine } from './line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { type HostedEnvelope, HostedNetwork } from './network.js';
 import { type HostedRunPlan, presetOfPlan, topologyOf } from './plan.js';
@@ -167,7 +167,8 @@ class HostedSession {
         const failure = await this.#startPrograms(others);
         if (failure !== null || this.#run.isClosed) return failure;
         this.#phase = 'running';
-        this.#run.note('info', `${formatQuantity(nodes.length, 'program')} answered init: starting the clients`);
+        const ready = `${formatQuantity(nodes.length, 'program')} ${nodes.length === 1 ? 'is' : 'are'} ready`;
+        this.#run.note('info', `${ready}: starting the clients`);
         this.#watchTraffic();
         this.#load.start();
         if (plan.nemesis.length > 0) {
@@ -185,7 +186,7 @@ class HostedSession {
       },
       restart: (node, wipe) => this.#restart(node, wipe),
       propose: (value, client) => this.#sendTypedRequest(value, client),
-      loadRefusalReason: 'the clients of hosted programs send requests automatically: set the rate with --rate',
+      loadRefusalReason: 'the clients send requests to your programs automatically: set the rate with --rate',
     });
   }
 
@@ -258,13 +259,13 @@ class HostedSession {
     const lastError = lastErrorText(program.output.lastErrorLine());
     if (first !== 'late') {
       const advice = readFirstLine(command) === 'no line' ? `; ${missingShebangText}` : '';
-      const reason = `${node.name} ended ${exitText(first)} before it answered init${lastError}${advice}`;
+      const reason = `${node.name} ended ${exitText(first)} before it answered the "init" message${lastError}${advice}`;
       return { reason, problem: 'ended' };
     }
     this.#run.noteProcessorShortage(': try fewer nodes');
     const seconds = initTimeoutMs / 1_000;
-    const reason =
-      `${node.name} did not answer init within ${seconds} s; ` + `${initFailureHint(node, program)}${lastError}`;
+    const hint = initFailureHint(node, program);
+    const reason = `${node.name} did not answer the "init" message within ${seconds} s; ${hint}${lastError}`;
     return { reason, problem: 'late' };
   }
 
@@ -295,8 +296,9 @@ class HostedSession {
       node.hasPrinted = true;
       const line = parseProgramLine(text, (name) => this.#participants.has(name));
       if (!line.ok) {
-        const invalid = `${line.problem}: ${truncateText(text, invalidLineLengthMax)}`;
-        node.firstInvalidLine ??= invalid;
+        const shown = truncateText(text, invalidLineLengthMax);
+        const invalid = `${line.problem}: ${shown}`;
+        node.firstInvalidLine ??= invalidLineText(shown, line.problem);
         if (this.#countInvalidLine(node)) effects.push({ type: 'print', text: invalid, isStray: true });
         continue;
       }
@@ -399,8 +401,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers each request only when the next one arrives: it may be waiting for new input, ` +
-        'for example in select(), while unhandled lines are still in its buffer',
+      `${name} answers each request only when the next one arrives. Perhaps it reads several lines into a buffer, ` +
+        'handles only one, and then waits for new input, for example in select()',
     );
   }
 
@@ -417,8 +419,8 @@ class HostedSession {
       isPaused: each.program?.isPaused === true,
     }));
     if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
-    const advice = 'try fewer nodes, a lower --rate, or longer pauses before resending a message';
-    this.#run.noteProcessorShortage(`. They send ${this.#traffic.trafficText()}: ${advice}`);
+    const advice = 'Try fewer nodes, a lower --rate, or longer pauses before resending a message';
+    this.#run.noteProcessorShortage(`. They send ${this.#traffic.trafficText()}. ${advice}`);
   }
 
   #watchTraffic(): void {
@@ -474,8 +476,8 @@ const missingShebangText =
 
 /** Describes the output of a program that did not answer `init`, and the probable mistake. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {
-  if (firstInvalidLine !== null) return `it printed a line that is not a message (${firstInvalidLine})`;
-  if (hasPrinted) return 'it printed messages, but no init_ok in reply to init';
+  if (firstInvalidLine !== null) return `it printed ${firstInvalidLine}`;
+  if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
   if (begun === '') {
     const advice = 'a program must flush its output after each line, which many languages do not do by default';

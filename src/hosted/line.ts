@@ -17,6 +17,10 @@ export type ParsedLine =
     }
   | { readonly ok: false; readonly problem: string };
 
+/** Describes an invalid line, as the object of "printed" or "prints". */
+export const invalidLineText = (text: string, problem: string): string =>
+  `the line "${text}", which is not a message (${problem})`;
+
 export function parseProgramLine(text: string, isParticipant: (name: string) => boolean): ParsedLine {
   let value: unknown;
   try {

@@ -196,7 +196,10 @@ export class Program {
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
-    return ` (your ${flushVariable} is not passed on to hosted programs, since it would hide a missing flush)`;
+    return (
+      `. Your environment variable ${flushVariable} makes Python flush automatically, ` +
+      'but paxos-tui does not pass it on, so use print(..., flush=True)'
+    );
   }
 
   #runsPython(): boolean {

@@ -87,7 +87,7 @@ function interfaceMtu(address: string): number {
 function unknownHostsText(names: readonly string[]): string {
   return (
     `this host cannot resolve ${names.join(', ')} yet, and keeps trying; ` +
-    'if this persists, correct the config file or use IP addresses in it, the same on all hosts'
+    'if this persists, correct the config file or use IP addresses in it. All hosts need the same config file'
   );
 }
 

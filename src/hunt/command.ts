@@ -55,6 +55,8 @@ export type ParsedSchedule =
   | { readonly ok: true; readonly setting: HuntSetting; readonly commands: readonly HuntCommand[] }
   | { readonly ok: false; readonly line: number; readonly reason: string };
 
+const stepForms = 'ask CLIENT->NODE JSON, deliver FROM->TO, lose FROM->TO, kill NODE, restart NODE, wait and read-all';
+
 /** Parses the commands of a schedule. Comments and the reactions of the programs are skipped. */
 export function parseSchedule(text: string): ParsedSchedule {
   let setting: HuntSetting | null = null;
@@ -80,7 +82,7 @@ export function parseSchedule(text: string): ParsedSchedule {
       return {
         ok: false,
         line: index + 1,
-        reason: `expected ask, deliver, lose, kill, restart, wait or read-all with valid arguments, found ${line}`,
+        reason: `"${line}" is not a valid step; the steps are ${stepForms}`,
       };
     commands.push(command);
   }

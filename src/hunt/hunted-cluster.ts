@@ -8,7 +8,7 @@ import { createJudge } from '../checker/judge.js';
 import type { OrphanGuard } from '../cluster/guard.js';
 import { seededRandom } from '../faults/random.js';
 import { comparableText } from '../hosted/client-load.js';
-import { parseProgramLine } from '../hosted/line.js';
+import { invalidLineText, parseProgramLine } from '../hosted/line.js';
 import { type HostedRunPlan, presetOfPlan, topologyOf } from '../hosted/plan.js';
 import { createProgramOutput, lastErrorText } from '../hosted/program-output.js';
 import { exitText, Program } from '../hosted/program.js';
@@ -236,7 +236,7 @@ export class HuntedCluster {
     this.#sendFromHost(node, { type: 'init', msg_id: 1, node_id: node.name, node_ids: names });
     this.#recordProcessEvent(node, { type: 'spawned', pid: node.program?.pid ?? 0 });
     const problem = await Promise.race([initialized, exited, lateAfter(initTimeoutMs)]);
-    if (problem !== null) return `${node.name} did not answer init: it ${problem}`;
+    if (problem !== null) return `${node.name} did not answer the "init" message: it ${problem}`;
     this.#recordReady(node);
     const { workload, topology } = this.#program.plan;
     if (workload === 'broadcast')
@@ -303,7 +303,7 @@ export class HuntedCluster {
       const line = parseProgramLine(text, (name) => this.#participants.has(name));
       if (!line.ok) {
         effects.push({ type: 'print', text: `${line.problem}: ${text}`, isStray: true });
-        this.#happened.push(`${node.name} prints a line that is not a message: ${line.problem}: ${text}`);
+        this.#happened.push(`${node.name} prints ${invalidLineText(text, line.problem)}`);
         continue;
       }
       if (line.dest === hostName) {

@@ -103,8 +103,8 @@ class ClusterClient implements Client {
 }
 
 const wrongMethodTexts: { readonly [Unit in DecisionUnit]: string } = {
-  decree: 'this cluster decides single values; use propose()',
-  slot: 'this cluster replicates a log; use submit()',
+  decree: 'this cluster decides single values, so call propose() instead of submit()',
+  slot: 'this cluster replicates a log, so call submit() instead of propose()',
 };
 
 const shortened = (text: string): string => (text.length > 60 ? `${text.slice(0, 60)}...` : text);
@@ -171,7 +171,9 @@ class PendingRequests {
 
   #reject(id: string, reason: string, mayHaveHappened: boolean, options?: ErrorOptions): void {
     const request = this.#take(id);
-    const known = mayHaveHappened ? 'it may have been executed, or may be executed later' : 'it was not executed';
+    const known = mayHaveHappened
+      ? 'the request may have been executed, or may be executed later'
+      : 'it was not executed';
     request?.reject(new PaxosError(`${shortened(request.text)}: ${reason}; ${known}`, mayHaveHappened, options));
   }
 

@@ -60,7 +60,7 @@ export async function openConnection(
 ): Promise<Connection> {
   const running = key === undefined ? await listRunningClusters() : [];
   if (config === undefined)
-    return attachToOnly(running, 'you have no running cluster: start one with "paxos-tui run2"', listener);
+    return attachToOnly(running, 'you have no running cluster: start one, for example with "paxos-tui run2"', listener);
   const described = describeCluster(config, presetsFolder);
   const matching = running.filter(({ preset }) => preset.name === config || hasSameAddresses(preset, described));
   if (matching.length > 0) return attachToOnly(matching, '', listener);
@@ -150,7 +150,7 @@ async function attachToOnly(
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
-  reason: 'cannot open a new decree: this cluster replicates a log',
+  reason: 'cannot open a new decree: this cluster replicates a log, where each command gets the next slot by itself',
 });
 
 async function openLogClient(

@@ -45,7 +45,11 @@ export function readPreset(
 const presetOfData = (data: object): UncheckedPresetResult => ({
   ok: true,
   uncheckedPreset: {
-    data: { title: 'A cluster of a program', teaches: 'what the program asks for', ...data },
+    data: {
+      title: 'A cluster started from code',
+      teaches: 'a JavaScript program set up this cluster with the paxos-tui library',
+      ...data,
+    },
     locationOf: () => 'preset',
   },
 });

@@ -159,7 +159,7 @@ test.each<[SessionRequest, string]>([
   ],
   [{ type: 'kill', node: nodeId(7) }, 'there is no node 7 in this cluster'],
   [{ type: 'loss', node: nodeId(7), lossRatio: 1 }, 'there is no node 7 in this cluster'],
-  [{ type: 'next-decree' }, 'a replicated log has slots instead of decrees: propose a command'],
+  [{ type: 'next-decree' }, 'a replicated log needs no new decree: propose a command, and it gets the next slot'],
 ])('%j is refused', async (request, reason) => {
   const session = await sessionOn(await createPlace());
   expect(await session.request(request)).toEqual({ ok: false, reason });

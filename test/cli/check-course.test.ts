@@ -36,7 +36,7 @@ check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct pro
 
 beyond the course:
          as-often       OK         each value was learned exactly as often as proposed, 3 lines in all
-         whole-lines    OK         every line of learn1 and learn2 has a line break
+         whole-lines    OK         every line of learn1 and learn2 is complete (it ends with a line break)
 
 every check is OK
 `,
@@ -67,7 +67,7 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);
   expect(something.stdout).toMatch(
-    /^ {11}learn2, line 1: "7" was learned with only 1 of 3 acceptors \(and 2 more lines\)$/m,
+    /^ {11}learn2, line 1: "7" was learned with only 1 of 3 acceptors running; the file has 2 more values$/m,
   );
   expect(something.code).toBe(1);
 });
@@ -96,7 +96,10 @@ test('ten megabytes of bytes that are no text are judged to the last one', async
 describe('in one sentence it refuses', () => {
   test.each([
     [[], 'nothing to check: give a recording, or use --course and --proposed'],
-    [['--proposed', prop1], "--proposed and --acceptors need the learners' files too: add --course learn1 learn2"],
+    [
+      ['--proposed', prop1],
+      "--proposed and --acceptors need the learners' files too: list them after --course, as in --course learn1 learn2",
+    ],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'is a folder, expected a file with one value in each line'],
     [

@@ -7,12 +7,13 @@ test.each([
     '/hlep',
     'chat',
     '/hlep is not a command; the commands are /history, /members, /say, /help and /quit; ' +
-      'to send it as a message, type "/say /hlep"',
+      'to send your line as a chat message, type "/say /hlep"',
   ],
   [
     '/history of mine',
     'chat',
-    'expected /history or /history NUMBER, such as /history 20; to send it as a message, type "/say /history of mine"',
+    '/history can be followed only by a number, such as 20; ' +
+      'to send your line as a chat message, type "/say /history of mine"',
   ],
   ['/history 20', 'chat', null],
   ['/say /hlep', 'chat', null],

@@ -168,7 +168,7 @@ describe('course-kit', () => {
     for (const _ of ['new', 'again']) {
       expect(await run('course-kit', kit)).toEqual({
         code: 0,
-        stdout: `wrote all programs to ${kit}; in that folder, run ./acceptor.sh ID CONFIG and the other scripts\n`,
+        stdout: `wrote all programs to the folder ${kit}; there, run ./acceptor.sh ID CONFIG and the other scripts\n`,
         stderr: '',
       });
     }

@@ -156,17 +156,19 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; the config file does not list this host; ' +
-        'to run replica 0 here, first stop it on one\n',
+      'paxos-tui: replica 0 is already running on one; ' +
+        'to move replica 0 to this host, which is not in the config file, first stop it on one\n',
     );
-    expect(await refused(0, 1)).toMatch(/ it is in use; this host is two, so use --id 1 instead of --id 0\n$/);
+    expect(await refused(0, 1)).toMatch(
+      / it is in use; the config file gives this host \(two\) replica 1, so use --id 1 instead of --id 0\n$/,
+    );
 
     // Replica 0 is down while another host takes its number, and comes back.
     replicas[0]?.kill('SIGKILL');
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(
-      /on all addresses of this host \(10\.77\.0\.4\), since this replica belongs on another host \(one\);/,
+      /on all addresses of this host \(10\.77\.0\.4\), none of which is its address in the config file \(one\);/,
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
@@ -256,13 +258,13 @@ test.each([
   [
     'compose',
     '10.0.0.1 10000',
-    'CONFIG: in Compose, each host is a service name: expected a different name for ' +
-      'each replica, such as r0, found "10.0.0.1"',
+    'CONFIG: Docker Compose uses each host as the name of a service, so every replica needs its own host name ' +
+      'without dots, such as r0. The file has "10.0.0.1"',
   ],
   [
     'kubernetes',
     'r0 10000',
-    'CONFIG: StatefulSet pods have fixed names: expected the host "paxos-0.paxos", found "r0"',
+    'CONFIG: Kubernetes gives each replica a fixed host name, so the file must have "paxos-0.paxos" instead of "r0"',
   ],
 ])('hosts that %s cannot have are refused in one sentence', async (tool, line, sentence) => {
   const config = file(`${tool}.txt`);

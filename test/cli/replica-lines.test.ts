@@ -52,7 +52,7 @@ describe('who is there and who leads', () => {
 
   test('one that keeps another log is told, with what to do', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 has the log of another run of this cluster: stop that replica and empty its folder to let it join',
+      'replica 3 has the log of another run of this cluster: to let it join, stop replica 3 and empty its folder',
     ]);
   });
 
@@ -67,7 +67,8 @@ describe('who is there and who leads', () => {
       return lines.formatStep({ type: 'message', from: nodeId(from), message }, message.type === 'join' ? [asks] : []);
     };
     const sentence =
-      'replica 1 does not answer and may run an older version: start all replicas with the same version of paxos-tui';
+      'replica 1 does not answer, perhaps because it runs an older version: ' +
+      'start all replicas with the same version of paxos-tui';
     const joins = Array.from({ length: 12 }, () => hear(1, { type: 'join' }));
     expect(joins.flat()).toEqual([sentence]);
     const answered = Array.from({ length: 12 }, () => [
@@ -108,7 +109,8 @@ describe('who is there and who leads', () => {
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica has a new disk: it learns decisions, but cannot vote until ' +
-        'a client sends "members add 0 remove 0"',
+        'a client sends "members add 0 remove 0", ' +
+        'which adds it with the new disk and removes the member with the old disk',
     );
   });
 

@@ -96,7 +96,7 @@ async function courseNotesOf(share: number): Promise<readonly string[]> {
 }
 
 test('a run in which nothing was done yet goes on where others keep the machine busy, and only there', async () => {
-  const further = expect.stringMatching(/this run has no result yet: extending the run by 1.1 s/);
+  const further = expect.stringMatching(/this run has no result yet, perhaps .* busy: extending the run by 1.1 s/);
   expect(await notesOf(0.9)).toContainEqual(further);
   expect(await notesOf(0.1)).not.toContainEqual(further);
   expect(await courseNotesOf(0.9)).toContainEqual(further);

@@ -95,10 +95,10 @@ describe.concurrent('wrong programs are told what they do', () => {
       'right',
       ['--acceptors', '1'],
       1,
-      /needs-quorum: l\d learned "\d+", which was submitted while only 1 acceptor ran/,
+      /needs-quorum: l\d learned "\d+", although ever since it was submitted, fewer acceptors .* than the 2 /,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
-    ['deaf', [], 3, /a\d opened no socket for a multicast group within \d+ s/],
+    ['deaf', [], 3, /a\d did not start to listen for multicast messages within \d+ s/],
   ] as const;
   test.each(programs.filter(isForEachRun))('%s %j', async (way, rest, expected, sentence) => {
     const { code, stdout, stderr } = await host(folderOf(way), ...rest);

@@ -49,7 +49,7 @@ test.concurrent('each is told what is wrong with it, in a table, in CSV and in J
   expect(stdout).toMatch(/^leaves +ok +WRONG +1 of 2$/m);
   expect(stdout).toContain('which is a Python bytes object: print value.decode() instead');
   expect(stdout).toMatch(/a\d failed to start: acceptor.sh ended with code 1 .*No module named 'paxos'/);
-  expect(stdout).toMatch(/also: \w\d leaves processes behind, .* config path: sleep 600/);
+  expect(stdout).toMatch(/also: \w\d leaves processes behind: sleep 600.* the config file's path/);
   expect(stdout).toContain('package.json: expected a folder with scripts such as acceptor.sh, found a file');
   expect(readFileSync(`${csv}`, 'utf8')).toMatch(/^leaves,1,2,passed,wrong,/m);
   expect(readFileSync(`${junit}`, 'utf8')).toMatch(/<testsuite name="leaves" tests="2" failures="1" errors="0">/);

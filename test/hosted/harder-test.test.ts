@@ -10,7 +10,7 @@ const seen = { hasNemesisFired: false, hasUsedNetwork: false };
 test('a nemesis that never fired is named, and no option is repeated', () => {
   const words = 'host --nemesis pause --nemesis-interval=9 -- --nemesis'.split(' ');
   expect(harderTestLines(words, { ...calm, nemesis: ['pause'] }, seen)).toEqual([
-    '--nemesis had no effect: the run ended before its first fault',
+    '--nemesis had no effect: the run ended before the first fault was injected',
     'this run had no faults and no delays. For a harder test, run:',
     '  paxos-tui host --latency 50 --nemesis pause --nemesis-interval 0.5 -- --nemesis',
   ]);
@@ -19,8 +19,8 @@ test('a nemesis that never fired is named, and no option is repeated', () => {
 test('network faults do not test a single node', () => {
   const words = 'host --latency 9 --nemesis partition'.split(' ');
   expect(harderTestLines(words, { ...calm, nodes: 1, rules, nemesis: ['partition'] }, seen)).toEqual([
-    '--nemesis had no effect: a partition needs at least two nodes',
-    '--latency and --loss had no effect: they apply only between nodes',
+    '--nemesis had no effect: you asked for partitions, but a partition needs at least two nodes',
+    '--latency and --loss had no effect: they apply only between nodes, and this run had only one node',
     'this run had no faults and no delays. For a harder test, run:',
     '  paxos-tui host --latency 9 --nemesis kill --nemesis-interval 0.5',
     'a killed node loses its memory, so the program must keep its data on disk',

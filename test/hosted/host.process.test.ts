@@ -86,7 +86,7 @@ test.concurrent('a report for other programs tells why nothing was proven', asyn
   try {
     expect((await host('misfit.mjs', 'echo', '--junit', file, '--', 'ends-at-once')).code).toBe(3);
     expect(readFileSync(file, 'utf8')).toMatch(
-      /errors="2".*<error message="n0 ended with code 3 before it answered init/s,
+      /errors="2".*<error message="n0 ended with code 3 before it answered the &quot;init&quot; message/s,
     );
     expect((await host('misfit.mjs', 'echo', '--junit', file, '--', 'echoes-wrong')).code).toBe(1);
     expect(readFileSync(file, 'utf8')).toMatch(/tests="2" failures="1".*<failure message="n\d answered &quot;what/s);
@@ -126,7 +126,7 @@ test.concurrent('a program that needs a while after a kill is waited for', async
 test.concurrent('a program that is one request behind is told why that may be', async () => {
   const words = ['--bin', fixture('misfit.mjs'), '-w', 'echo', '--node-count', '1', '--', 'is-behind'];
   const program = start(['host', '--headless', ...words]);
-  await program.waitFor(/n0 answers each request only when the next one arrives: it may be waiting for new input/);
+  await program.waitFor(/n0 answers each request only when the next one arrives\. Perhaps .* waits for new input/);
   program.kill('SIGINT');
   await program.exit;
   await program.nothingLeft();
@@ -150,7 +150,9 @@ test.runIf(hasPython)(
         runWith('--bin python3 --'),
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
-      expect(silent.text).toMatch(/printed nothing: a program must flush .* \(your PYTHONUNBUFFERED is not passed on /);
+      expect(silent.text).toMatch(
+        /printed nothing: a program must flush .*\. Your environment variable PYTHONUNBUFFERED .* does not pass it on/,
+      );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
     } finally {
@@ -161,11 +163,23 @@ test.runIf(hasPython)(
 
 describe.concurrent('programs that do not take part', () => {
   test.each([
-    ['ends-in-colour', 3, /n0 ended with code 3 before it answered init; its last output: \\x1b\[2Jpanic/],
-    ['ends-at-once', 3, /n0 ended with code 3 before it answered init; its last output: I have no configuration/],
-    ['asks-people', 3, /n0 did not answer init within 10 s; it printed "Your name: " without a line break at the end/],
+    [
+      'ends-in-colour',
+      3,
+      /n0 ended with code 3 before it answered the "init" message; its last output: \\x1b\[2Jpanic/,
+    ],
+    [
+      'ends-at-once',
+      3,
+      /n0 ended with code 3 before it answered the "init" message; its last output: I have no configuration/,
+    ],
+    [
+      'asks-people',
+      3,
+      /n0 did not answer the "init" message within 10 s; it printed "Your name: " without a line break at the end/,
+    ],
     ['forgets-line-ends', 3, /it printed "\{.*init_ok.*" without a line break at the end: end each message with \\n/],
-    ['is-silent', 3, /n0 did not answer init within 10 s; it printed nothing: a program must flush/],
+    ['is-silent', 3, /n0 did not answer the "init" message within 10 s; it printed nothing: a program must flush/],
     ['says-nobody', 3, /n\d sends to n99, but no node, client or service has that name/],
     ['escapes', 0, /\\x1b\[2J\\x1b\]0;mine\\x07 red/],
     ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: does the program send in a loop/],
@@ -199,7 +213,7 @@ test.concurrent('a disk that outlives the run is warned of', async () => {
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /.+ keeps data between runs, .*; use a relative path/,
+      /every run will reuse .+, so values from earlier runs .*; use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

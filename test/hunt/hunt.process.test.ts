@@ -48,7 +48,7 @@ test.each(bugs)('the kept schedule of %s breaks it, and not the right prototype'
 test('the kept schedule of a log that mixes up its messages breaks it, and not a right log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
   const wrong = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-  expect(wrong.stdout).toMatch(/growing-offsets is violated: in a poll of key \d, n\d /);
+  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) the log of key \d /);
   expect(wrong.code).toBe(1);
   expect((await hunt('../../hosted/fixtures/logs.mjs', ...words)).code).toBe(0);
 });
@@ -87,7 +87,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
     const write = process.stderr.write.bind(process.stderr);
     let isSent = false;
     process.stderr.write = (text, ...rest) => {
-      if (!isSent && text.includes('shortening the schedule')) isSent = process.kill(process.pid, 'SIGINT');
+      if (!isSent && text.includes('shortening the failing run')) isSent = process.kill(process.pid, 'SIGINT');
       return write(text, ...rest);
     };`;
   const preload = `data:text/javascript,${encodeURIComponent(code)}`;
@@ -95,7 +95,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(program.stderr()).toMatch(/shortening stopped early, .* seed 3 /);
+  expect(program.stderr()).toMatch(/stopped removing steps from the failing run early, .*\n.* seed 3 /);
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
@@ -111,7 +111,7 @@ describe('bad input gets one sentence', () => {
     [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
     [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
     [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
-    [['-w', 'echo'], 3, /no request succeeded, even without faults: try "paxos-tui host --bin/],
+    [['-w', 'echo'], 3, /no request succeeded, even without faults; to see why, run "paxos-tui host --bin/],
   ] as const)('%j', async (words, code, sentence) => {
     const result = await hunt('paxos.mjs', ...words);
     expect(result.stderr).toMatch(sentence);
@@ -127,7 +127,7 @@ describe.runIf(isLong)('searching for long', () => {
   test('a bug that needs several requests is found in a log', async () => {
     const words = ['-w', 'kafka', '--faults', 'none', '--seed', '1', '--out', path.join(folder, 'log.txt')];
     const { code, stdout } = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-    expect(stdout).toMatch(/growing-offsets is violated: in a poll of key \d, n\d /);
+    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) the log of key \d /);
     expect(code).toBe(1);
   });
 
@@ -140,7 +140,7 @@ describe.runIf(isLong)('searching for long', () => {
 
   test('finds nothing in the right prototype', async () => {
     const { code, stdout } = await hunt('paxos.mjs');
-    expect(stdout).toMatch(/no schedule violated a property: \d+ schedules tried/);
+    expect(stdout).toMatch(/no schedule \(order of messages and faults\) violated a property: \d+ schedules tried/);
     expect(code).toBe(0);
   });
 });

@@ -86,7 +86,9 @@ test('an error says whether the command may have been carried out', async () => 
   for (const error of await Promise.all(surelyNot.map(errorOf)))
     expect(error).toMatchObject({ mayHaveHappened: false });
   const late = await errorOf(client.submit('put a 1', { timeoutMs: 20 }));
-  expect(late.message).toBe('put a 1: no answer within 0.02 s; it may have been executed, or may be executed later');
+  expect(late.message).toBe(
+    'put a 1: no answer within 0.02 s; the request may have been executed, or may be executed later',
+  );
   const cancelling = new AbortController();
   const cancelled = errorOf(client.submit('put a 2', { signal: cancelling.signal }));
   cancelling.abort('enough');
@@ -94,7 +96,7 @@ test('an error says whether the command may have been carried out', async () => 
   const unanswered = errorOf(client.submit('put a 3', { timeoutMs: Infinity }));
   expect(await errorOf(client.submit('put a 3', { timeoutMs: 20 }))).toMatchObject({ mayHaveHappened: true });
   await client.close();
-  expect((await unanswered).message).toContain('the client was closed; it may have been executed');
+  expect((await unanswered).message).toContain('the client was closed; the request may have been executed');
   expect(await errorOf(client.submit('put a 4'))).toMatchObject({ mayHaveHappened: false });
 });
 
@@ -105,7 +107,7 @@ test('a proposed value is decided, or the program learns which one was', async (
   expect(await client.propose('red')).toBe('blue');
   await client.nextDecree();
   expect(await client.propose('red')).toBe('red');
-  expect((await errorOf(client.submit('put a 1'))).message).toContain('use propose');
+  expect((await errorOf(client.submit('put a 1'))).message).toContain('call propose()');
   // Nobody can decide anything without a majority of the acceptors.
   await client.nextDecree();
   for (const node of [1, 2]) await cluster.request({ type: 'pause', node: nodeId(node) });
@@ -115,7 +117,9 @@ test('a proposed value is decided, or the program learns which one was', async (
   );
   await cluster.close();
   expect(await undecided).toMatchObject({ mayHaveHappened: true });
-  expect((await errorOf(connect())).message).toBe('you have no running cluster: start one with "paxos-tui run2"');
+  expect((await errorOf(connect())).message).toBe(
+    'you have no running cluster: start one, for example with "paxos-tui run2"',
+  );
 });
 
 test('a submitted value is learned by all learners of a broadcast', async () => {

@@ -130,8 +130,8 @@ describe('a mistake is told in one sentence with its line', () => {
     expect(await byHand(text, 1)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: expected localhost or 127.0.0.1 (other hosts need --key FILE; create the file with ' +
-        '"paxos-tui key FILE"), found "example.org"',
+        'config.txt:2: replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" ' +
+        'and add --key FILE. Without a key, expected localhost or 127.0.0.1, found "example.org"',
     });
     const withKey = (hosts: string) =>
       written(hosts, (file) =>

@@ -194,7 +194,7 @@ function describeOrderDifference(one: ValueFile, other: ValueFile, first: number
     last = index;
   }
   if (count === 2) return `lines ${first + 1} and ${last + 1} are swapped`;
-  return `same values in a different order: ${count} lines differ, up to line ${last + 1}`;
+  return `both have the same values, but in a different order (${count} lines differ; the last is line ${last + 1})`;
 }
 
 type MissingLines = {
@@ -259,7 +259,7 @@ export function runCourseChecks({ learnedFiles, proposedFiles, acceptors }: Cour
     proposed: tallyValues(proposedFiles),
     submittedLineCount: proposedFiles.reduce((sum, { values }) => sum + values.length, 0),
     fileNames: formatList(learnedFiles.map(({ name }) => name)),
-    tooFewAcceptorsText: isDecidable ? null : `${running} of ${max} acceptors`,
+    tooFewAcceptorsText: isDecidable ? null : `${running} of ${max} acceptors running`,
   };
   const always = [
     checkSameOrder(files),
@@ -280,7 +280,7 @@ type CheckedFiles = {
   readonly proposed: TallyByValue;
   readonly submittedLineCount: number;
   readonly fileNames: string;
-  /** Example: "1 of 3 acceptors". Null if there were enough acceptors to decide. */
+  /** Example: "1 of 3 acceptors running". Null if there were enough acceptors to decide. */
   readonly tooFewAcceptorsText: string | null;
 };
 
@@ -363,10 +363,10 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   // Checks 2 and 3 have listed the missing values and those that were never proposed, so this check does not list them
   // again.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'values are missing or were never proposed, see above';
+  const others = 'values are missing or were never proposed (see above)';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    `more often or less often than proposed${hasOthers ? `; other ${others}` : ''}`;
+    `a different number of times than proposed${hasOthers ? `. In addition, other ${others}` : ''}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }
@@ -382,7 +382,7 @@ function checkWholeLines({ learned, fileNames }: CheckedFiles): CourseCheck {
     const text = `${file.name}, line ${line}: ${quoteBytes(value)} has no line break, so it may be incomplete`;
     findings.add(() => ({ file: file.name, line, value, text }));
   }
-  const good = `every line of ${fileNames} has a line break`;
+  const good = `every line of ${fileNames} is complete (it ends with a line break)`;
   return createCheck(
     'whole-lines',
     null,
@@ -398,7 +398,7 @@ function checkNothingLearned({ learned, fileNames, tooFewAcceptorsText }: Checke
     const { name, values } = file;
     const [value] = values;
     if (value === undefined) continue;
-    const rest = values.length === 1 ? '' : ` (and ${formatQuantity(values.length - 1, 'more line')})`;
+    const rest = values.length === 1 ? '' : `; the file has ${formatQuantity(values.length - 1, 'more value')}`;
     const text = `${name}, line 1: ${quoteBytes(value)} was learned with only ${tooFewAcceptorsText}${rest}`;
     findings.add(() => ({ file: name, line: 1, value, text }));
   }

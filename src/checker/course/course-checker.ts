@@ -155,7 +155,8 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const sentence = `${label} learned ${quoteBytes(text)}, which was submitted while ${few}`;
+      const never = `fewer acceptors have been running than the ${this.#quorum} that a quorum needs`;
+      const sentence = `${label} learned ${quoteBytes(text)}, although ever since it was submitted, ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }
   }

@@ -46,7 +46,10 @@ abstract class FinalReadChecker implements WorkloadChecker {
 
   finish(): void {
     if (!this.#hasFinalRead) {
-      if (this.#hasAcknowledged) this.violations.addUnknownReason('the run was stopped before the final reads');
+      if (this.#hasAcknowledged)
+        this.violations.addUnknownReason(
+          'the run was stopped before the clients could check the final data of each node',
+        );
       return;
     }
     const label = (node: NodeId): string => this.violations.label(node);
@@ -84,7 +87,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
       return [
         {
           read,
-          text: `${this.violations.label(node)} did not answer its final read${why}`,
+          text: `${this.violations.label(node)} did not answer when a client read its data at the end of the run${why}`,
           acknowledgedOperation: null,
         },
       ];
@@ -136,7 +139,11 @@ export class ElementSetChecker extends FinalReadChecker {
     if (request.type !== 'read') return;
     const stranger = this.#elementsOf(operation).find((element) => !this.#asked.has(element));
     if (stranger === undefined) this.recordFinalRead(operation);
-    else this.reportInventedValue(operation, `returned ${shortenedText(stranger)}, which nobody had added in this run`);
+    else
+      this.reportInventedValue(
+        operation,
+        `returned the value ${shortenedText(stranger)}, which no client had sent in this run`,
+      );
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
@@ -146,16 +153,12 @@ export class ElementSetChecker extends FinalReadChecker {
       const [first] = lost;
       if (first === undefined) return [];
       const [element, other] = first;
-      const whose =
-        other.node === read.node
-          ? 'this node itself had acknowledged'
-          : `${this.violations.label(other.node)} had acknowledged`;
-      const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'acknowledged element')}`;
+      const who = `${this.violations.label(other.node)}${other.node === read.node ? ' itself' : ''}`;
+      const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had added`;
       const reader = this.violations.label(read.node);
-      const example = `${lost.length === 1 ? '' : 'for example '}${shortenedText(element)}, which ${whose}`;
-      return [
-        { read, acknowledgedOperation: other, text: `the final read at ${reader} is missing ${share}: ${example}` },
-      ];
+      const example = `${lost.length === 1 ? 'namely' : 'for example'} ${shortenedText(element)}`;
+      const text = `at the end of the run, ${reader} is missing ${share}, ${example}, which ${who} had acknowledged`;
+      return [{ read, acknowledgedOperation: other, text }];
     });
     return [...lacking, ...this.missingFinalReads()];
   }
@@ -209,7 +212,11 @@ export class CounterChecker extends FinalReadChecker {
     const value = counterValueOf(operation);
     if (outcome !== 'done' || value === null) return;
     if (value >= this.#lowest && value <= this.#highest) this.recordFinalRead(operation);
-    else this.reportInventedValue(operation, `returned ${value}, which is not a possible sum of the additions so far`);
+    else
+      this.reportInventedValue(
+        operation,
+        `returned ${value}, but the amounts that clients have added cannot sum to that`,
+      );
   }
 
   protected findReadProblems(): readonly FinalReadProblem[] {
@@ -218,10 +225,12 @@ export class CounterChecker extends FinalReadChecker {
       const value = counterValueOf(read);
       if (value === null || sums.has(value)) return [];
       const open =
-        this.#open.size === 0 ? '' : `; the outcome of ${formatQuantity(this.#open.size, 'addition')} is unknown`;
+        this.#open.size === 0
+          ? ''
+          : `, and ${formatQuantity(this.#open.size, 'addition')} with an unknown outcome cannot explain the gap`;
       const who = this.violations.label(read.node);
       const sum = `the acknowledged additions sum to ${this.#acknowledged}`;
-      const text = `the final read at ${who} returned ${value}, but ${sum}${open}`;
+      const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });
     return [...wrong, ...this.missingFinalReads()];

@@ -70,9 +70,10 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'acknowledged message')}`;
     const times = formatQuantity(this.#rewindCount, 'time');
+    const rewound = `the position up to which clients have processed a log (the committed offset) moved back ${times}`;
     this.violations.limits = [
       ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
-      ...(this.#rewindCount === 0 ? [] : [`committed offsets moved backwards ${times}, so clients reread messages`]),
+      ...(this.#rewindCount === 0 ? [] : [`${rewound}, so clients may read some messages twice`]),
     ];
   }
 
@@ -99,9 +100,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first had ${before} at this offset, and later ${now}`
-        : `${one} has ${before} at this offset, but ${other} has ${now}`;
-    const text = `offset ${seen.offset} of key ${key} was assigned twice: ${who}`;
+        ? `${one} first had ${before} there, and later ${now}`
+        : `${one} has ${before} there, but ${other} has ${now}`;
+    const text = `two messages got the same position (offset ${seen.offset}) in the log of key ${key}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -113,9 +114,11 @@ export class KafkaChecker implements WorkloadChecker {
       const offsets = [from - 1, ...(messages ?? []).map(([offset]) => offset)];
       const wrong = offsets.findIndex((offset, place) => place > 0 && offset <= (offsets[place - 1] ?? -1));
       if (wrong > 0) {
-        const what = wrong === 1 ? `was asked for offset ${from} or later` : `returned offset ${offsets[wrong - 1]}`;
-        const then = wrong === 1 ? 'but returned' : 'and then';
-        const text = `in a poll of key ${key}, ${this.#label(poll.node)} ${what}, ${then} offset ${offsets[wrong]}`;
+        const what =
+          wrong === 1
+            ? `was asked for the log of key ${key} from position (offset) ${from} on, but returned`
+            : `returned the log of key ${key} out of order: first position (offset) ${offsets[wrong - 1]}, and then`;
+        const text = `${this.#label(poll.node)} ${what} position ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);
         continue;
       }
@@ -144,7 +147,8 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks the committed offsets that a program returned. An offset higher than any that a client committed is a
+   * Checks the committed offsets that a program returned. An offset may be at most one above the highest that a client
+   * asked to commit (or 0 if none did), since a program may return the next offset to read. A higher offset is a
    * violation, since a client that resumed from it would skip messages. An offset that is too low is only counted,
    * since this workload allows clients to read messages again.
    */
@@ -155,11 +159,8 @@ export class KafkaChecker implements WorkloadChecker {
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
-        const what = `${this.#label(operation.node)} says that the committed offset of key ${key} is ${offset}`;
-        const known =
-          highestCommit < 0
-            ? 'no client had committed an offset'
-            : `no client had committed past offset ${highestCommit}`;
+        const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
+        const known = `no client had reported ${highestCommit < 0 ? 'any position' : `more than ${highestCommit}`}`;
         this.#report('committed-offsets', `${what}, but ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -169,14 +170,15 @@ export class KafkaChecker implements WorkloadChecker {
 
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
-    const what = `message ${shortenedText(message)} at offset ${offset} of key ${key} is lost`;
-    const text = `${what}: ${who} had acknowledged it, but a poll at ${where} skipped it and returned offset ${before}`;
+    const text =
+      `message ${shortenedText(message)} is lost: ${who} had acknowledged it at position (offset) ${offset} in the ` +
+      `log of key ${key}, but when a client read that log, ${where} skipped ahead to position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `${shortenedText(message)} at offset ${offset} of key ${key}`;
-    const text = `${this.#label(operation.node)} returned ${what}, which nobody had sent in this run`;
+    const what = `message ${shortenedText(message)} from position (offset) ${offset} in the log of key ${key}`;
+    const text = `${this.#label(operation.node)} returned ${what}, but no client had sent that message in this run`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
 
@@ -205,11 +207,14 @@ export class KafkaChecker implements WorkloadChecker {
       case 'send':
         return `${where} acknowledges ${who}'s message ${message} at offset ${answer.offset}`;
       case 'poll':
-        return `${where} answers ${who}'s poll (from offset ${part(request.offsets)}) with ${part(answer.msgs)}`;
+        return (
+          `${who} reads the log from offset ${part(request.offsets)} on, ` +
+          `and ${where} returns these [offset, message] pairs: ${part(answer.msgs)}`
+        );
       case 'commit_offsets':
         return `${where} acknowledges ${who}'s commit of offset ${part(request.offsets)}`;
       default:
-        return `${where} tells ${who} that the committed offset is ${part(answer.offsets)}`;
+        return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }
   }
 
@@ -217,6 +222,9 @@ export class KafkaChecker implements WorkloadChecker {
     return this.violations.label(node);
   }
 }
+
+const committedOffsetText = (key: string, offset: string): string =>
+  `clients have processed the log of key ${key} up to position ${offset} (the committed offset)`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

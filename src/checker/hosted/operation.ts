@@ -100,11 +100,11 @@ const expectedAnswerFields: {
   'lin-kv': { read: ['value', 'anything'] },
   kafka: {
     send: ['offset', 'a whole number'],
-    poll: ['msgs', 'a list of [offset, message] for each key'],
+    poll: ['msgs', 'a list of [offset, message] pairs for each key'],
     list_committed_offsets: ['offsets', 'an offset for each key'],
   },
-  'txn-list-append': { txn: ['txn', 'the operations of the request, and a list as the result of each read'] },
-  'txn-rw-register': { txn: ['txn', 'the operations of the request, and a value as the result of each read'] },
+  'txn-list-append': { txn: ['txn', 'the requested operations, each read filled in with the list stored at its key'] },
+  'txn-rw-register': { txn: ['txn', 'the requested operations, each read filled in with the value stored at its key'] },
   consensus: { propose: ['value', 'anything'] },
 };
 
@@ -117,7 +117,7 @@ const matchesForm = {
   anything: (value) => value !== undefined,
   'a list': Array.isArray,
   'a whole number': Number.isSafeInteger,
-  'a list of [offset, message] for each key': (value) =>
+  'a list of [offset, message] pairs for each key': (value) =>
     isObjectOf(
       value,
       (list) =>
@@ -126,9 +126,9 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the operations of the request, and a value as the result of each read': (value, { txn }) =>
+  'the requested operations, each read filled in with the value stored at its key': (value, { txn }) =>
     matchesTransaction(value, txn, () => true),
-  'the operations of the request, and a list as the result of each read': (value, { txn }) =>
+  'the requested operations, each read filled in with the list stored at its key': (value, { txn }) =>
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
@@ -157,6 +157,7 @@ export function malformedAnswerText(
   if (answer.type !== expected) return `expected "type": "${expected}", found ${canonicalJson(answer.type)}`;
   const [name, form] = expectedAnswerFields[workload]?.[String(request.type)] ?? [null, 'anything'];
   if (name === null || matchesForm[form](answer[name], request)) return null;
-  const found = answer[name] === undefined ? 'found none' : `found ${shortenedText(canonicalJson(answer[name]))}`;
-  return `expected "${name}" with ${form === 'anything' ? 'a value' : form}, ${found}`;
+  const content = form === 'anything' ? 'a value' : form;
+  if (answer[name] === undefined) return `the field "${name}" is missing; it must contain ${content}`;
+  return `the field "${name}" must contain ${content}, but it contains ${shortenedText(canonicalJson(answer[name]))}`;
 }

@@ -129,7 +129,7 @@ type NodeLabel = (node: NodeId) => string;
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
-  if (culprit === undefined) return `the results on key ${key} are impossible in any valid order of the operations`;
+  if (culprit === undefined) return `no valid order of the operations on key ${key} explains their results`;
   const { client, callIndex } = culprit.operation;
   const what = `${label(client)} ${describeResult(culprit)} key ${key}`;
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
@@ -137,7 +137,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const [one, other] = [rival, culprit].map(
       ({ operation, writtenValue }) => `${label(operation.client)} set it to ${valueText(writtenValue)}`,
     );
-    return `two operations both changed key ${key} from ${valueText(culprit.observedValue)}: ${one}, and ${other}`;
+    const old = valueText(culprit.observedValue);
+    return `two operations both found the same old value ${old} at key ${key} and replaced it: ${one}, and ${other}`;
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
@@ -151,8 +152,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   if (contrary !== undefined) return `${what} after ${describePastAccess(contrary, label)}`;
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
-    const cas = `${label(refused.operation.client)}'s cas`;
-    return `${what} after ${cas} had failed because the value was not ${shortenedText(seen)}`;
+    const cas = `${label(refused.operation.client)}'s compare-and-set`;
+    return `${what}, although ${cas} had already found that the key did not hold ${shortenedText(seen)}`;
   }
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null
@@ -163,13 +164,13 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
 /** Describes one operation as a line of the evidence. */
 function describeAccess(access: Access, label: NodeLabel): string {
   const { operation, observedValue, failedCasExpected, writtenValue } = access;
-  const who = `${label(operation.client)} at ${label(operation.node)}`;
-  const since = `asked at ${(operation.callOrigin.atMs / 1000).toFixed(3)} s`;
-  if (outcomeOf(operation) === 'open') return `${who}: ${describeAttempt(access)}, never answered; ${since}`;
-  if (writtenValue !== null) return `${who}: ${describeAttempt(access)}: acknowledged; ${since}`;
+  const who = label(operation.client);
+  const since = `(request sent to ${label(operation.node)} at ${(operation.callOrigin.atMs / 1000).toFixed(3)} s)`;
+  if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, which is never answered ${since}`;
+  if (writtenValue !== null) return `${who} ${describeAttempt(access)}, which is acknowledged ${since}`;
   if (failedCasExpected !== null)
-    return `${who}: cas fails because the value is not ${valueText(failedCasExpected)}; ${since}`;
-  return `${who}: reads ${valueText(observedValue)}; ${since}`;
+    return `${who}'s compare-and-set fails because the value is not ${valueText(failedCasExpected)} ${since}`;
+  return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 
 /**
@@ -188,7 +189,8 @@ const describeAttempt = ({ operation: { request }, writtenValue }: Access): stri
     : `writes ${valueText(writtenValue)}`;
 
 function describeResult({ observedValue, failedCasExpected, writtenValue }: Access): string {
-  if (failedCasExpected !== null) return `was told that ${valueText(failedCasExpected)} is not the value of`;
+  if (failedCasExpected !== null)
+    return `tried a compare-and-set, which did not find the expected value ${valueText(failedCasExpected)} at`;
   if (observedValue === null) return `wrote ${valueText(writtenValue)} to`;
   if (writtenValue !== null) return `changed ${valueText(observedValue)} to ${valueText(writtenValue)} at`;
   return observedValue === noValue ? 'found no value at' : `read ${valueText(observedValue)} from`;

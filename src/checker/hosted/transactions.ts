@@ -186,7 +186,8 @@ export class TransactionChecker implements WorkloadChecker {
       }
     }
     const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is unknown`;
-    return unordered === 0 ? [] : [`${what}: their transactions wrote the register without reading it first`];
+    const why = 'their transactions did not read the key first, so nothing shows which value each write replaced';
+    return unordered === 0 ? [] : [`${what}: ${why}`];
   }
 
   #key(name: unknown): KeyHistory {
@@ -215,9 +216,11 @@ export class TransactionChecker implements WorkloadChecker {
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each)))
-        return { ...step, contradiction: 'before T1 itself wrote this value' };
-      const known = this.hasLists ? listText(expected) : (expected[0] ?? 'nothing');
-      return isExpected ? step : { ...step, contradiction: `although its own earlier reads and writes imply ${known}` };
+        return { ...step, contradiction: 'so it saw a value that it wrote itself only later' };
+      if (isExpected) return step;
+      const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
+      const known = this.hasLists ? list : (expected[0] ?? 'nothing');
+      return { ...step, contradiction: `but after its own earlier reads and writes it should have got ${known}` };
     });
   }
 
@@ -296,12 +299,17 @@ export class TransactionChecker implements WorkloadChecker {
       const shown = value === null ? 'nothing' : shortenedText(value);
       if (!keys.has(key)) return [];
       if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to key ${key.name}`;
-      return this.hasLists && value !== null
-        ? `reads a list ending in ${shown} from key ${key.name}`
-        : `reads ${shown} from key ${key.name}`;
+      return `reads key ${key.name} and gets ${this.#readResultText(value)}`;
     });
     const result = { done: 'acknowledged', failed: 'aborted', open: 'never answered' }[outcome];
-    return `(${this.violations.label(client)} at ${this.violations.label(node)}) ${told.join(', ')}: ${result}`;
+    const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
+    return `(a transaction sent ${route}) ${told.join(', then ')}; it is ${result}`;
+  }
+
+  /** Describes the result of a read. `value` is the value of its step, which for a list is only the last element. */
+  #readResultText(value: string | null): string {
+    if (value === null) return 'nothing';
+    return `${this.hasLists ? 'a list ending in ' : ''}${shortenedText(value)}`;
   }
 
   #findAnomalies(): Anomaly[] {
@@ -458,21 +466,25 @@ export class TransactionChecker implements WorkloadChecker {
       for (const { isWrite, key, value, contradiction } of reader.steps) {
         if (isWrite || key.isAmbiguous) continue;
         const shown = value === null ? 'nothing' : shortenedText(value);
-        if (contradiction !== undefined)
-          report('snapshot-isolation', key, `T1 read ${shown} from key ${key.name} ${contradiction}`, reader);
+        if (contradiction !== undefined) {
+          const what = `transaction T1 read key ${key.name} and got ${this.#readResultText(value)}, ${contradiction}`;
+          report('snapshot-isolation', key, what, reader);
+        }
         const writer = value === null ? undefined : key.writers.get(value);
         if (writer === undefined || writer === reader) continue;
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
-          `T2 read ${shown} from key ${key.name}, but T1's final write was ${last?.value} ` +
-          '(G1b: intermediate value)';
+          `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, but T2 saw only the ${shown} ` +
+          anomalyReference('an intermediate value', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
     for (const { key, value, writers } of this.#replacements().values()) {
       const [one, other] = writers;
-      const what = `T1 and T2 both read ${value ?? 'nothing'} from key ${key.name} and then wrote it (lost update)`;
+      const what =
+        `transactions T1 and T2 both read ${value ?? 'nothing'} from key ${key.name} and then wrote to that key, ` +
+        "so neither saw the other's write (lost update)";
       if (one !== undefined && other !== undefined) report('snapshot-isolation', key, what, one, other);
     }
     return [...found.values()];
@@ -531,7 +543,8 @@ export class TransactionChecker implements WorkloadChecker {
     });
     if (isBackInTime)
       told.push(`${name(cycle.at(-1)?.to ?? 0)} was answered before ${name(cycle[0]?.from ?? 0)} began`);
-    const sentence = `${told.join('; ')}${isBackInTime ? '' : ` (${anomalyName(cycle)})`}`;
+    const facts = `${told.join('; ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
+    const sentence = `these transactions fit no valid order: ${facts}`;
     const transactions = places.flatMap((place) => this.#transactions[place] ?? []);
     return { model, sentence, transactions, keys: new Set(cycle.flatMap(({ key }) => keys[key] ?? [])) };
   }
@@ -546,12 +559,17 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Returns Adya's name for the anomaly. */
+/** Names an anomaly, and says where the manual explains Adya's code for it. */
+const anomalyReference = (name: string, code: string): string => `(${name}; see ${code} in docs/hosting.md)`;
+
+/** Returns Adya's name for the anomaly, in parentheses. */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
-  if (overwrites > 1) return 'G2: write skew';
-  if (overwrites === 1) return 'G-single: read skew';
-  return cycle.some(({ kind }) => kind === read) ? 'G1c: circular reads' : 'G0: dirty write';
+  if (overwrites > 1) return anomalyReference('write skew', 'G2');
+  if (overwrites === 1) return anomalyReference('read skew', 'G-single');
+  return cycle.some(({ kind }) => kind === read)
+    ? anomalyReference('circular reads', 'G1c')
+    : anomalyReference('dirty write', 'G0');
 }
 
 type MicroOperation = readonly [kind: string, key: unknown, value: unknown];
@@ -560,6 +578,7 @@ const stepsOf = (steps: unknown): readonly MicroOperation[] => (Array.isArray(st
 const versionId = ({ number }: KeyHistory, value: string | null): string => `${number} ${value ?? ''}`;
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
-  `T2 read ${value} from key ${name}, but T1, which wrote it, was aborted (G1a: aborted read)`;
+  `transaction T2 read ${value} from key ${name}, but T1, which wrote that value, was aborted ` +
+  anomalyReference('an aborted read', 'G1a');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

@@ -100,14 +100,17 @@ async function openSession(
     return {
       ok: false,
       reason:
-        `process ${pid} already watches this cluster, and this dashboard ` +
-        `cannot connect to it: ${attachment.reason}`,
+        `another dashboard (process ${pid}) already watches this cluster, and this dashboard ` +
+        `cannot connect to that one: ${attachment.reason}`,
     };
   }
   const again = await startStandaloneSession(preset, hand, pid);
   if (again.ok) return { ...again, standaloneSession: again.session };
   const reason =
-    'reason' in again ? again.reason : `process ${again.otherDashboard.pid} already watches this cluster; try again`;
+    'reason' in again
+      ? again.reason
+      : `another dashboard (process ${again.otherDashboard.pid}) has just begun to watch this cluster; ` +
+        'run this command again to connect to that dashboard';
   return { ok: false, reason };
 }
 
@@ -166,7 +169,8 @@ async function loadCluster(byHand: AttachStandaloneOptions, options: RunOptions)
   if (hosts === null) return { ok: true, ...found };
   if (read === null) {
     printNotice(
-      `${config} lists several hosts, but only the nodes on this host are shown; add --key FILE to see them all`,
+      `${config} lists several hosts, but only the nodes on this host are shown; ` +
+        'to see them all, add --key with the key file that the replicas use',
     );
     return { ok: true, ...found };
   }

@@ -16,8 +16,8 @@ Without a terminal, each input line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
 
 Also for this command:
-  --app <app>  the app that the replicas run (default: detected from the
-               replicas on this host, or chat if none is running)
+  --app <app>  the app that the replicas run. By default, the client uses the
+               app of the replicas on this host, or chat if none runs here.
 
 Examples:
   paxos-tui client --config config.txt

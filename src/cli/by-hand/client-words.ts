@@ -29,8 +29,8 @@ export function commandProblem(line: string, app: AppName): string | null {
   if (!/^\/\w*$/.test(command) || ['/help', '/quit'].includes(line)) return null;
   if (app !== 'chat') return `${command} is not a command; the commands are /help and /quit`;
   if (parseChatLine(line).type === 'operation' || /^\/say\s/.test(line)) return null;
-  const aside = `to send it as a message, type "/say ${printable(line)}"`;
-  if (command === '/history') return `expected /history or /history NUMBER, such as /history 20; ${aside}`;
+  const aside = `to send your line as a chat message, type "/say ${printable(line)}"`;
+  if (command === '/history') return `/history can be followed only by a number, such as 20; ${aside}`;
   return `${command} is not a command; the commands are /history, /members, /say, /help and /quit; ${aside}`;
 }
 

@@ -54,15 +54,18 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const odd = hosts.find((host) => isIpAddress(host) || host.includes('.'));
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
     return (
-      'in Compose, each host is a service name: expected a different name for each ' +
-      `replica, such as r0, found "${odd ?? hosts[0]}"`
+      'Docker Compose uses each host as the name of a service, so every replica needs its own host name ' +
+      `without dots, such as r0. The file has "${odd ?? hosts[0]}"`
     );
   },
   kubernetes({ hosts }) {
     const name = statefulSetName(hosts);
     const index = hosts.findIndex((host, place) => host !== `${name}-${place}.${name}`);
     if (index < 0) return null;
-    return `StatefulSet pods have fixed names: expected the host "${name}-${index}.${name}", found "${hosts[index]}"`;
+    return (
+      'Kubernetes gives each replica a fixed host name, ' +
+      `so the file must have "${name}-${index}.${name}" instead of "${hosts[index]}"`
+    );
   },
 };
 
@@ -87,12 +90,14 @@ function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   return `#!/bin/sh
 # Starts each replica in ${names[0]} and prints its address. Every host needs paxos-tui. To stop replica 0:
 #   ssh HOST 'kill $(cat paxos-tui-cluster/replica0.pid)'
-# ${clientHint('paxos-tui', configFile, keyFile)}
+${clientHint('paxos-tui', configFile, keyFile)}
 set -e
+# Copy the config file and the key to each host.
 for host in ${all}; do
   ssh "$host" 'mkdir -p paxos-tui-cluster && chmod 700 paxos-tui-cluster' < /dev/null
   scp -pq ${shellQuoted([configFile, keyFile])} "$host:paxos-tui-cluster/" < /dev/null
 done
+# "start HOST ID" starts a replica in the background, and waits until it listens or has failed.
 start() {
   ssh "$1" sh -s "$2" << 'END'
 cd paxos-tui-cluster
@@ -112,10 +117,12 @@ ${hosts.map((host, id) => `start ${shellQuoted([host, `${id}`])}`).join('\n')}
 `;
 }
 
-/** Returns a sentence that says how to start a client next. */
+/** Returns comment lines that say how to start a client next. */
 function clientHint(program: string, config: string, key: string): string {
   const words = shellQuoted(['--config', config, '--key', key]);
-  return `To send requests: ${program} client ${words}; for a dashboard, replace "client" with "attach".`;
+  return `# To send requests, run:
+#   ${program} client ${words}
+# For a dashboard, replace "client" with "attach".`;
 }
 
 /** Returns a Dockerfile that installs this program from the archive that `npm pack` creates. */
@@ -150,7 +157,7 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
     volumes: Object.fromEntries(hosts.map((_, id) => [`disk${id}`, {}])),
   };
   return `# Create paxos-tui-${version}.tgz with npm pack, and put it next to this file.
-# ${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
+${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
 ${stringify(file)}`;
 }
 
@@ -220,7 +227,8 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
   ];
   const image = dockerfile(version).trimEnd().replaceAll(/^/gm, '#   ');
   const hint = clientHint(`kubectl exec -it ${name}-0 -- paxos-tui`, mounted.configFile, mounted.keyFile);
-  return `# Run npm pack, then build the image paxos-tui:${version} from:\n${image}\n# ${hint}\n${documents
+  const opening = `# Run npm pack, then build the image paxos-tui:${version} from this Dockerfile:`;
+  return `${opening}\n${image}\n${hint}\n${documents
     .map((document) => `---\n${stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 })}`)
     .join('')}`;
 }

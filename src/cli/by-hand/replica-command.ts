@@ -13,8 +13,10 @@ own terminal. Then start a client:
   paxos-tui client --config config.txt
 
 If you kill a replica, start it again with the same command: it reads its
-promises from its disk. Replica N writes its chat log to learnerN.txt in the
---log-dir folder.
+promises from its disk.
+
+The default app is a chat: clients send messages, and the replicas agree on
+their order. Replica N writes them to learnerN.txt in the --log-dir folder.
 
 With several hosts, give each host an address that all other hosts can reach.
 All replicas and clients need the same key file:
@@ -46,10 +48,13 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--config <file>', 'file with a line "host port" for each replica')
     .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
     .option('--f <n>', 'number of failures to tolerate; the config file must list 2f+1 replicas', parseCount)
-    .option('--log-dir <folder>', 'folder for the chat log (default: logs)')
+    .option('--log-dir <folder>', 'folder where the default app, a chat, saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
-    .option('--storage <folder>', 'folder for persistent state, or "memory" (default: next to the chat log)')
+    .option(
+      '--storage <folder>',
+      'folder for the promises and votes, or "memory" (default: disks/replicaN, next to the --log-dir folder)',
+    )
     .addOption(new Option('--replica_id <n>').argParser(parseCount).hideHelp())
     .addOption(new Option('--config_path <file>').hideHelp())
     .addOption(new Option('--log_dir <folder>').hideHelp())

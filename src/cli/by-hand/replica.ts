@@ -65,7 +65,8 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
   }
   const where =
     folders.diskFolder === null ? 'only in memory, and is lost when the replica exits' : `in ${folders.diskFolder}`;
-  printer.startPrinting(`replica ${id} of ${last + 1} listens on ${node.listenAddress}; its data is ${where}`);
+  const opening = `replica ${id} of ${last + 1} listens on ${node.listenAddress}; its data is ${where}`;
+  printer.startPrinting([opening, historyLineLegend]);
   const forgetLocalApp = recordRunningApp(
     { ports: loaded.cluster.ports, hosts: loaded.cluster.multiHostSettings?.hosts },
     app,
@@ -151,8 +152,8 @@ function createDelayedPrinter() {
       if (early === null) write(lines);
       else early.push(...lines);
     },
-    startPrinting(first: string): void {
-      write([first, ...(early ?? [])]);
+    startPrinting(first: readonly string[]): void {
+      write([...first, ...(early ?? [])]);
       early = null;
     },
   };
@@ -166,9 +167,10 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. Promises stored on this disk may be lost, so the replica must not vote with it. ` +
-        `To bring the replica back as a new member: run "${move}", start the replica again, ` +
-        `and type "members add ${id} remove ${id}" in a client`
+        `${message}. The replica may have lost promises that it made, so it must not vote again as the same member. ` +
+        `To bring it back as a new member, run "${move}", start the replica again, ` +
+        `and type "members add ${id} remove ${id}" in a client. ` +
+        `That command adds replica ${id} with its new disk, and removes the member with the old disk`
       );
     }
     case 'other version':
@@ -221,7 +223,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     unanswered.set(from, count);
     if (count !== unansweredJoinsMax) return [];
     return [
-      `replica ${from} does not answer and may run an older version: ` +
+      `replica ${from} does not answer, perhaps because it runs an older version: ` +
         'start all replicas with the same version of paxos-tui',
     ];
   };
@@ -247,7 +249,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'ignored':
         if (effect.reason === differentLogReason) {
           return [
-            `replica ${effect.from} has ${differentLogReason}: stop that replica and empty its folder to let it join`,
+            `replica ${effect.from} has ${differentLogReason}: ` +
+              `to let it join, stop replica ${effect.from} and empty its folder`,
           ];
         }
         return effect.from === self ? [plainIgnoredReason(effect.reason)] : [];
@@ -329,7 +332,10 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const command = isKnown ? `members add ${self} remove ${self}` : `members add ${self}`;
-  return [`this replica has a new disk: it learns decisions, but cannot vote until a client sends "${command}"`];
+  const meaning = isKnown ? ', which adds it with the new disk and removes the member with the old disk' : '';
+  return [
+    `this replica has a new disk: it learns decisions, but cannot vote until a client sends "${command}"${meaning}`,
+  ];
 }
 
 /**
@@ -367,6 +373,11 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
   }
   return rows;
 }
+
+/** Explains `historyLine`, whose format is that of the "message log" (docs/your-files.md). */
+const historyLineLegend =
+  'each EXECUTION HISTORY line below gives the number of executed slots and a hash of their commands; ' +
+  'replicas that agree print the same hash for the same number';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

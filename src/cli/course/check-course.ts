@@ -27,7 +27,9 @@ export type CheckCourseOptions = {
 export async function checkCourse(options: CheckCourseOptions, isJson: boolean): Promise<number> {
   const { course, proposed, acceptors = { running: 3, max: 3 } } = options;
   if (course === undefined)
-    return exitWithUsageError("--proposed and --acceptors need the learners' files too: add --course learn1 learn2");
+    return exitWithUsageError(
+      "--proposed and --acceptors need the learners' files too: list them after --course, as in --course learn1 learn2",
+    );
   if (proposed === undefined)
     return exitWithUsageError("--course needs the clients' files too: add --proposed prop1 prop2");
   const duplicate = findDuplicate(course) ?? findDuplicate(proposed);

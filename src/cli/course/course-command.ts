@@ -8,9 +8,10 @@ import type { Installation } from '../installation.js';
 import type { RunOptions } from '../run-options.js';
 
 const kitHelpText = `
-Writes the scripts acceptor.sh, proposer.sh, learner.sh, learn.sh and client.sh,
-and the program that they start. Run a script as ./ROLE.sh ID CONFIG. You can
-copy the folder to any machine with Node. An existing kit is overwritten.
+Writes the scripts acceptor.sh, proposer.sh, learner.sh (also as learn.sh) and
+client.sh, and the program that they start. Run a script as ./ROLE.sh ID CONFIG.
+You can copy the folder to any machine with Node.js. An existing kit is
+overwritten.
 
 Examples:
   paxos-tui course-kit paxos
@@ -24,7 +25,9 @@ export function addCourseCommands(
 ): void {
   program
     .command('course')
-    .description('run one role of an atomic broadcast in this terminal')
+    .description(
+      'run one role of the course project (atomic broadcast: all learners print the same values in the same order)',
+    )
     .argument('[words...]', 'the role, its id and the configuration file, then options')
     .allowUnknownOption()
     .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Words:\n  ')}`)
@@ -34,7 +37,9 @@ export function addCourseCommands(
     });
   program
     .command('course-kit')
-    .description('write ready-made programs for the multicast course to a folder; they need only Node')
+    .description(
+      'write ready-made programs for the course project (Paxos over IP multicast) to a folder; they need only Node.js',
+    )
     .argument('<folder>', 'an empty or new folder')
     .addHelpText('after', kitHelpText)
     .action(async (folder: string) => {

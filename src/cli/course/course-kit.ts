@@ -28,7 +28,7 @@ export async function writeCourseKit(folder: string, { courseFolder }: Installat
     return exitWithUsageError(`${folder}: cannot write the kit to this folder (${errorReason(error)})`);
   }
   process.stdout.write(
-    `wrote all programs to ${folder}; in that folder, run ./acceptor.sh ID CONFIG and the other scripts\n`,
+    `wrote all programs to the folder ${folder}; there, run ./acceptor.sh ID CONFIG and the other scripts\n`,
   );
   return exitCodes.success;
 }

@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'time to live of multicast datagrams (default: 0 on loopback, else 1)',
+    about: 'how far multicast travels: 0 is this machine, 1 the local network (default: 0 on loopback, else 1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -101,7 +101,7 @@ const courseFlags = {
   run: {
     environmentVariable: 'PAXOS_RUN',
     placeholder: 'NAME',
-    about: 'name of the run; all processes must use the same (default: derived from the groups in CONFIG)',
+    about: 'name of the run; give all processes the same name (default: derived from the addresses in CONFIG)',
     expected: 'a name of up to 100 characters',
     isValid: (text) => text.length > 0 && text.length <= 100,
   },

@@ -192,9 +192,9 @@ export async function createCourseLog(options: {
   return { logRecord: (record) => printer.print([record]), flush: () => printer.flush() };
 }
 
-const refusalHints: { readonly [reason in DatagramRefusalReason]?: string } = {
-  'other cluster': ', which uses other groups or ports',
-  'other configuration': ', so not all processes were started with the same --acceptors',
+const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string } = {
+  'other cluster': 'their sender was started with a different config file or --run name',
+  'other configuration': 'their sender was started with a different value of --acceptors',
 };
 
 /** A request is reported as unanswered after this time. Even a busy machine answers sooner. */
@@ -246,7 +246,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
   return {
     logRecord(record) {
       if (record.kind === 'refused') {
-        const why = datagramRefusalWords(record) + (refusalHints[record.reason] ?? '');
+        const why = refusalExplanations[record.reason] ?? datagramRefusalWords(record);
         once(`ignoring datagrams from another run on this multicast group: ${why}`);
       }
       if (record.kind !== 'step') return;

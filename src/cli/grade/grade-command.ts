@@ -22,15 +22,19 @@ on an isolated network. Tests:
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leading proposer is killed while clients submit values
 
-FAILED means that values were not learned in time. WRONG means that safety was
-violated; for example, learners disagree on the order, or a value was learned
-twice or without a quorum. "too busy" means that there is no verdict, because
-other software kept this machine busy each time the test failed.
+In the table of results:
 
-With -w or --bin, a submission is one program that is started once per node,
-as with "paxos-tui host". Its tests inject one kind of fault each:
+  FAILED    values were not learned in time
+  WRONG     safety was violated; for example, learners disagree on the order,
+            or a value was learned twice or without a quorum
+  too busy  there is no verdict, because other software kept this machine busy
+            each time the test failed
 
-  calm, delay, loss, partition, pause, kill
+With -w or --bin, you grade another kind of submission: one program that is
+started once per node, as with "paxos-tui host". The test "calm" has no faults,
+and each of the other tests injects one kind of fault:
+
+  delay, loss, partition, pause, kill
 
 Examples:
   paxos-tui grade ./submissions/* --csv grades.csv
@@ -61,7 +65,7 @@ export function addGradeCommand(
   program
     .command('grade')
     .description('test submissions one after the other, and print a table of the results')
-    .argument('[submissions...]', 'the folders to grade, or with -w the programs')
+    .argument('[submissions...]', 'the folders to grade; with -w, you can list program files instead')
     .addOption(
       new Option('-w, --workload <name>', 'workload to test with, if each submission is a single program').choices(
         hostedWorkloads,
@@ -75,8 +79,11 @@ export function addGradeCommand(
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')
     .option('--time-limit <seconds>', 'time limit for each submission', parseSeconds, 600)
-    .option('--config <file>', "the programs' paxos.conf (default: the one in each folder or next to it)")
-    .option('--may-leave', "use this machine's network if an isolated network cannot be created")
+    .option(
+      '--config <file>',
+      "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
+    )
+    .option('--may-leave', "let the programs' messages leave this machine if no isolated network can be created")
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

@@ -32,10 +32,14 @@ export function harderTestLines(
   const kept = words
     .slice(0, end)
     .filter((word, place) => !added.has(word.split('=')[0] ?? '') && !added.has(words[place - 1] ?? ''));
-  const why = possible.length > 0 ? 'the run ended before its first fault' : 'a partition needs at least two nodes';
+  const why =
+    possible.length > 0
+      ? 'the run ended before the first fault was injected'
+      : 'you asked for partitions, but a partition needs at least two nodes';
+  const noDelays = '--latency and --loss had no effect: they apply only between nodes, and this run had only one node';
   return [
     ...(nemesis.length > 0 ? [`--nemesis had no effect: ${why}`] : []),
-    ...(rules.length > 0 && !hadDelays ? ['--latency and --loss had no effect: they apply only between nodes'] : []),
+    ...(rules.length > 0 && !hadDelays ? [noDelays] : []),
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
     `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
     ...(faults.includes('kill') ? ['a killed node loses its memory, so the program must keep its data on disk'] : []),

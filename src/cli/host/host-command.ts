@@ -20,8 +20,11 @@ and writes messages to standard output, one JSON object per line:
 
 It must flush its output after each line. Standard error is for its log. The
 first message is {"type": "init", "node_id": "n1", "node_ids": [...]}; the
-program answers it with init_ok. Nodes can also use the services lin-kv, seq-kv,
-lww-kv and lin-tso.
+program answers it with init_ok.
+
+Nodes can also send requests to built-in services: the key-value stores lin-kv
+(linearizable), seq-kv (sequentially consistent) and lww-kv (last write wins),
+and lin-tso, which hands out increasing timestamps.
 
 Latency and loss apply between nodes, not between a node and its clients. Each
 node runs in its own folder, and its files survive a restart.
@@ -92,7 +95,7 @@ export function addHostCommand(
       visibleGlobalOptions: () =>
         program.options.filter((option) => generalOptions.includes(option.attributeName())).map(withOwnDefault),
     })
-    .argument('[words...]', 'arguments for the program, after --')
+    .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .option('--bin <file>', 'the program: a file, or a command in PATH')
     .addOption(
       new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
@@ -145,19 +148,19 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'with -w kafka or txn-*: number of keys in use at a time',
+      'number of keys that clients use at a time, in the workloads kafka (logs) and txn-* (transactions)',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )
     .option(
       '--max-txn-length <n>',
-      'with -w txn-*: maximum number of operations in a transaction',
+      'maximum number of operations in a transaction, in the txn-* workloads',
       parseCount,
       defaultWorkloadSizes.operationsPerTransactionMax,
     )
     .option(
       '--max-writes-per-key <n>',
-      'with -w txn-*: number of writes to a key before a new key replaces it',
+      'number of writes to a key before clients move on to a new key, in the txn-* workloads',
       parseCount,
       defaultWorkloadSizes.writesPerKeyMax,
     )
@@ -168,7 +171,10 @@ export function addHostCommand(
     .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--course <folder>', 'run the atomic broadcast programs in this folder, instead of --bin')
-    .option('--config <file>', "with --course: the programs' paxos.conf (default: the one in the folder or next to it)")
+    .option(
+      '--config <file>',
+      'with --course: config file with the multicast addresses (default: paxos.conf in that folder, or in its parent)',
+    )
     .option(
       '--values <n>',
       'with --course: how many values each of the two clients submits',
@@ -186,7 +192,10 @@ export function addHostCommand(
       parseSeconds,
       2,
     )
-    .option('--may-leave', "with --course: use this machine's network if an isolated network cannot be created")
+    .option(
+      '--may-leave',
+      "with --course: let the programs' messages leave this machine if no isolated network can be created",
+    )
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {
       const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';

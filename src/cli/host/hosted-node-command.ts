@@ -4,9 +4,11 @@ import type { HostedNodeOptions } from './hosted-node.js';
 
 const helpText = `
 Reads messages from standard input and writes messages to standard output, one
-JSON object per line, as described in "paxos-tui host --help". Any harness that
-uses this format can test the built-in replicas with the lin-kv workload. With
---disk, a node remembers its promises after it is killed. Without --disk, a
+JSON object per line, as described in "paxos-tui host --help". So any test tool
+that uses this format can test the built-in replicas. They act as a key-value
+store with read, write and compare-and-set, which such tools call lin-kv.
+
+With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
 Examples:
@@ -21,9 +23,9 @@ Exit codes:
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {
   program
     .command('node')
-    .description('run one replica as a program that "host" can test')
-    .option('--disk <folder>', "keep the replica's disk in this folder (default: in memory)")
-    .option('--script <file>', 'write a script that runs this command, and exit')
+    .description('run one replica as a program that "paxos-tui host" can test')
+    .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
+    .option('--script <file>', 'only write a script that starts the node, for test tools that pass no arguments')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

@@ -187,7 +187,7 @@ async function startVirtualClient(
       if (sockets.handleDatagramBody(message.body)) return;
       const operation = storeOperationOf(message.body);
       if (operation === null) {
-        const text = 'this node supports only read, write and cas (the lin-kv workload)';
+        const text = 'this node supports only read, write and cas (compare-and-set), as in the lin-kv workload';
         sendReply(message, { type: 'error', code: 10, text });
         return;
       }
@@ -247,10 +247,14 @@ function writeStartScript(file: string, disk: string | undefined): number {
   }
   const program = path.isAbsolute(file) ? file : `./${path.normalize(file)}`;
   process.stdout.write(
-    `wrote ${file}, which starts a node. Try it: npx paxos-tui host --bin ${shellQuoted([program])} -w lin-kv\n`,
+    `wrote the script ${file}, which starts a node. To test it as a key-value store, run: ` +
+      `npx paxos-tui host --bin ${shellQuoted([program])} -w lin-kv\n`,
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
-    printNotice(`${disk} keeps data between runs, so old values would look like violations; use a relative path`);
+    printNotice(
+      `every run will reuse ${disk}, so values from earlier runs would look like violations; ` +
+        'use a relative path, since "paxos-tui host" starts each run in a new folder',
+    );
   }
   return exitCodes.success;
 }

@@ -11,7 +11,8 @@ import type { HuntCommandOptions } from './hunt.js';
 const helpText = `
 The program is started once for each node and exchanges JSON messages, as in
 "paxos-tui host". hunt controls the network: it chooses which message arrives
-next, which is lost, and when a node is killed and restarted.
+next, which is lost, and when a node is killed and restarted. One such sequence
+of steps is called a schedule.
 
 A schedule that violates a property is reduced to the fewest steps, printed, and
 saved to a file. Replay it after each change to your program:
@@ -34,8 +35,8 @@ export function addHuntCommand(
 ): void {
   program
     .command('hunt')
-    .description('search for an order of deliveries, losses and kills that breaks your implementation')
-    .argument('[words...]', 'arguments for the program, after --')
+    .description('try to break your implementation by reordering and losing messages, and by killing nodes')
+    .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .requiredOption('--bin <file>', 'the program: a file, or a command in PATH')
     .addOption(
       new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
@@ -46,7 +47,7 @@ export function addHuntCommand(
     .addOption(createConsistencyOption())
     .option(
       '--time-limit <seconds>',
-      'how long to search; shortening a failing schedule gets the same time, but at least 60 s',
+      'how long to search. If a run fails, hunt spends up to this long again (at least 60 s) to shorten it',
       parseSeconds,
       60,
     )
@@ -56,7 +57,7 @@ export function addHuntCommand(
         .default(huntFaults, huntFaults.join(',')),
     )
     .option('--out <file>', 'save a failing schedule to this file (default: hunt-SEED.txt)')
-    .option('--replay <file>', 'repeat the schedule in this file instead of searching')
+    .option('--replay <file>', 'repeat the steps saved in this file instead of searching')
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: Omit<HuntCommandOptions, 'programArguments'>) => {
       const { runHuntCommand } = await import('./hunt.js');

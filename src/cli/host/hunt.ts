@@ -85,7 +85,7 @@ async function search(
     return exitCodes.notInTime;
   }
   if (habits.fulfilledRequests === 0) {
-    printNotice(`no request succeeded, even without faults: try "paxos-tui host ${programWords(own)}" first`);
+    printNotice(`no request succeeded, even without faults; to see why, run "paxos-tui host ${programWords(own)}"`);
     return exitCodes.notInTime;
   }
   if (!habits.isRepeatable) {
@@ -111,8 +111,8 @@ async function search(
     let replays = 0;
     const shrinking = hunt.shrink(failed, () => {
       const { failure, played = [] } = hunt.shortest ?? {};
-      const state = `${formatQuantity(played.length, 'step')} after ${formatQuantity(++replays, 'attempt')}`;
-      progress.show(() => `${failure?.property} is violated; shortening the schedule: ${state}`);
+      const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
+      progress.show(() => `${failure?.property} is violated; shortening the failing run, now ${state}`);
     });
     const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
     shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
@@ -123,14 +123,15 @@ async function search(
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (a higher --time-limit allows more)` : 'early';
-    if (shrunk === null) printNotice(`shortening stopped ${when}, so a shorter schedule may exist; ${tried}`);
+    if (shrunk === null)
+      printNotice(`stopped removing steps from the failing run ${when}, so a shorter one may exist\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
     if (signal !== 'SIGPIPE') printNotice(`no violation so far: ${tried}`);
     return reportInterruption(signal);
   }
-  const text = `no schedule violated a property: ${tried}\n`;
+  const text = `no schedule (order of messages and faults) violated a property: ${tried}\n`;
   process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
@@ -152,7 +153,7 @@ function reportFailure(
   const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
-    `Seed ${seed}, ${formatQuantity(scheduleCount, 'schedule')} tried; in the shortest failing schedule, ` +
+    `With seed ${seed}, hunt tried ${formatQuantity(scheduleCount, 'schedule')}. In the shortest one that fails, ` +
       `${formatQuantity(deliveries, 'message')} ${deliveries === 1 ? 'is' : 'are'} delivered.`,
     `Repeat it: ${command}`,
   ];
@@ -215,7 +216,7 @@ function readSchedule(file: string): ReadSchedule | string {
   const { setting, commands } = parsed;
   const workload = hostedWorkloads.find((each) => each === setting.workload);
   return workload === undefined
-    ? `${file}: expected one of the workloads ${hostedWorkloads.join(', ')}, found ${setting.workload}`
+    ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
     : { ...setting, workload, commands };
 }
 

@@ -56,7 +56,8 @@ const controls: readonly Control[] = [
     learn2: lines('5', '41', '5', '7', '300', '7', '12'),
     found: {
       'same-order': [
-        'line 2: learn1 has "7", learn2 has "41"; same values in a different order: ' + '3 lines differ, up to line 4',
+        'line 2: learn1 has "7", learn2 has "41"; both have the same values, but in a different order ' +
+          '(3 lines differ; the last is line 4)',
       ],
     },
   },
@@ -190,7 +191,7 @@ describe('with one acceptor of three', () => {
   test('a learner that learned is named', () => {
     const checks = judge({ learn1: '', learn2: lines('7', '5') }, one);
     expect(failed(checks)['nothing-learned']).toEqual([
-      'learn2, line 1: "7" was learned with only 1 of 3 acceptors (and 1 more line)',
+      'learn2, line 1: "7" was learned with only 1 of 3 acceptors running; the file has 1 more value',
     ]);
     expect(hasPassed(checks)).toBe(false);
   });

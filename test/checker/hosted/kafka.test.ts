@@ -62,14 +62,17 @@ describe('right answers', () => {
 test('counts how often clients found a lower committed offset than before', () => {
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
-  expect(judge.verdict().limits).toEqual(['committed offsets moved backwards 1 time, so clients reread messages']);
+  expect(judge.verdict().limits).toEqual([
+    'the position up to which clients have processed a log (the committed offset) moved back 1 time, ' +
+      'so clients may read some messages twice',
+  ]);
 });
 
 describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: offset 5 of key k was assigned twice: n1 has 1 at this offset, but n2 has 2',
+      'unique-offsets: two messages got the same position (offset 5) in the log of key k: n1 has 1 there, but n2 has 2',
     ],
     [
       [
@@ -81,13 +84,13 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: message 3 at offset 6 of key k is lost: n1 had acknowledged it, ' +
-        'but a poll at n2 skipped it and returned offset 7',
+      'nothing-skipped: message 3 is lost: n1 had acknowledged it at position (offset) 6 in the log of key k, ' +
+        'but when a client read that log, n2 skipped ahead to position 7',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: message 3 at offset 6 of key k is lost: n1 had acknowledged it, ' +
-        'but a poll at n2 skipped it and returned offset 7',
+      'nothing-skipped: message 3 is lost: n1 had acknowledged it at position (offset) 6 in the log of key k, ' +
+        'but when a client read that log, n2 skipped ahead to position 7',
     ],
     [
       [
@@ -98,20 +101,26 @@ describe('wrong answers', () => {
           [5, 1],
         ]),
       ],
-      'growing-offsets: in a poll of key k, n1 returned offset 7, and then offset 5',
+      'growing-offsets: n1 returned the log of key k out of order: first position (offset) 7, and then position 5',
     ],
     [
       [send(1, 5), poll(6, [[5, 1]])],
-      'growing-offsets: in a poll of key k, n2 was asked for offset 6 or later, but returned offset 5',
+      'growing-offsets: n2 was asked for the log of key k from position (offset) 6 on, but returned position 5',
     ],
-    [[poll(0, [[5, 1]])], 'nothing-invented: n1 returned 1 at offset 5 of key k, which nobody had sent in this run'],
+    [
+      [poll(0, [[5, 1]])],
+      'nothing-invented: n1 returned message 1 from position (offset) 5 in the log of key k, ' +
+        'but no client had sent that message in this run',
+    ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that the committed offset of key k is 6, but no client had committed past offset 4',
+      'committed-offsets: n1 says that clients have processed the log of key k up to position 6 ' +
+        '(the committed offset), but no client had reported more than 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that the committed offset of key k is 1, but no client had committed an offset',
+      'committed-offsets: n1 says that clients have processed the log of key k up to position 1 ' +
+        '(the committed offset), but no client had reported any position',
     ],
     [
       [
@@ -121,7 +130,7 @@ describe('wrong answers', () => {
         ],
       ],
       "well-formed: n1 sent a malformed answer to c1's poll request: " +
-        'expected "msgs" with a list of [offset, message] for each key, found {"k":[5]}',
+        'the field "msgs" must contain a list of [offset, message] pairs for each key, but it contains {"k":[5]}',
     ],
   ])('%j', (exchanges, sentence) => {
     expect(violationsOf(exchanges)).toEqual([sentence]);

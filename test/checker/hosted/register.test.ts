@@ -84,7 +84,7 @@ describe('histories that fit none are told by their shortest part', () => {
     [
       'a value that was gone, with writes long before it',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3 read 4 from key k after c3's cas had failed because the value was not 4",
+      "c3 read 4 from key k, although c3's compare-and-set had already found that the key did not hold 4",
       4,
     ],
     [
@@ -96,7 +96,8 @@ describe('histories that fit none are told by their shortest part', () => {
     [
       'a refusal without a reason',
       '1w1@1-2 2x1>3@3-4',
-      "c2 was told that 1 is not the value of key k after c1's write of 1 was acknowledged",
+      'c2 tried a compare-and-set, which did not find the expected value 1 at key k ' +
+        "after c1's write of 1 was acknowledged",
       2,
     ],
   ])('%s', (_name, text, headline, length) => {

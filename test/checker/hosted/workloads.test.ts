@@ -78,7 +78,8 @@ describe('wrong answers', () => {
     [
       'echo',
       [[{ type: 'echo', echo: 'a' }, ok('echo')]],
-      'well-formed: n1 sent a malformed answer to c1\'s echo request: expected "echo" with a value, found none',
+      "well-formed: n1 sent a malformed answer to c1's echo request: " +
+        'the field "echo" is missing; it must contain a value',
     ],
     [
       'unique-ids',
@@ -94,12 +95,13 @@ describe('wrong answers', () => {
         [{ type: 'broadcast', message: 5 }, ok('broadcast')],
         [{ type: 'read' }, ok('read', { messages: [7] })],
       ],
-      'nothing-invented: n2 returned 7, which nobody had added in this run',
+      'nothing-invented: n2 returned the value 7, which no client had sent in this run',
     ],
     [
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
-      'nothing-lost: the final read at n2 is missing 1 of 1 acknowledged element: 5, which n1 had acknowledged',
+      'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had added, ' +
+        'namely 5, which n1 had acknowledged',
     ],
     [
       'broadcast',
@@ -111,12 +113,12 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: n1 did not answer its final read: the program does not run',
+      'nothing-lost: n1 did not answer when a client read its data at the end of the run: the program does not run',
     ],
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: the final read at n2 returned 4, but the acknowledged additions sum to 5',
+      'right-sum: at the end of the run, the counter at n2 is 4, but the acknowledged additions sum to 5',
     ],
     [
       'g-counter',
@@ -124,7 +126,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: 5 }, ok('add')],
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
-      'nothing-invented: n2 returned 6, which is not a possible sum of the additions so far',
+      'nothing-invented: n2 returned 6, but the amounts that clients have added cannot sum to that',
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -133,7 +135,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: -2 }, ok('add')],
         [{ type: 'read' }, ok('read', { value })],
       ],
-      `nothing-invented: n1 returned ${value}, which is not a possible sum of the additions so far`,
+      `nothing-invented: n1 returned ${value}, but the amounts that clients have added cannot sum to that`,
     ]),
     [
       'lin-kv',
@@ -209,18 +211,23 @@ test('of a node that is silent in the end nobody knows what it holds', () => {
     ],
   ]);
   expect(state).toBe('unknown');
-  expect(unknown[0]).toMatch(/n\d did not answer its final read: "?no answer within 5 s/);
+  expect(unknown[0]).toMatch(
+    /n\d did not answer when a client read its data at the end of the run: "?no answer within 5 s/,
+  );
 });
 
 test('without final reads nobody knows what was lost', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
-  expect({ state, unknown }).toEqual({ state: 'unknown', unknown: ['the run was stopped before the final reads'] });
+  expect({ state, unknown }).toEqual({
+    state: 'unknown',
+    unknown: ['the run was stopped before the clients could check the final data of each node'],
+  });
 });
 
 test('a node that goes on inventing is told of once', () => {
   const read: Exchange = [{ type: 'read' }, ok('read', { value: [7] })];
   expect(verdictOf('g-set', [read, read, read, read]).said).toEqual([
-    'nothing-invented: n1 returned 7, which nobody had added in this run',
-    'nothing-invented: n2 returned 7, which nobody had added in this run',
+    'nothing-invented: n1 returned the value 7, which no client had sent in this run',
+    'nothing-invented: n2 returned the value 7, which no client had sent in this run',
   ]);
 });
