@@ -77,18 +77,18 @@ function firstFailing(kills: readonly Kill[]): number | null {
 
 const page = (rows: ReadonlyMap<string, string>): string => `# How soon each broken version of Paxos is caught
 
-The gallery has broken versions of Paxos. In each version one rule is wrong, and the *quirk* is its name in commands
-and presets. \`npm run bench -- gallery\` measures how soon random schedules find each version, and writes this page.
-The cluster and the faults of these schedules are chosen so that the wrong rule matters
+The gallery has broken versions of Paxos, each with one wrong rule. Commands and presets call a broken version a
+*quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` measures how soon random schedules find each
+version, and writes this page. The cluster and the faults of these schedules are chosen so that the wrong rule matters
 (\`src/sim/gallery/bug-setups.ts\`).
 
-- *Its property* is the property of the checker that this quirk violates.
-- *Seeds until violated* is the number of seeds that run until this property is violated. *Seeds until disagreement* is
-  the number of seeds until two values are decided.
-  Each figure is the median of ${beginnings.length} searches, which begin at the seeds ${beginnings.join(', ')}, and
-  try at most ${seedsMax} seeds each.
-- *Shrunk to* is the number of steps in the scenario that the shrinker makes from the first failing run. It also says
-  which property the scenario violates.
+- *Its property* is the property that the checker reports as violated for this quirk.
+- *Seeds until violated* says how many seeds had to be tried before a run violated this property.
+  *Seeds until disagreement* says how many had to be tried before a run decided two values.
+  Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
+  The searches begin at the seeds ${beginnings.join(', ')}.
+- *Shrunk to* is the number of steps that are left when the first failing run is reduced to a short scenario.
+  The property that this scenario violates is in parentheses.
 
 ## Single decrees
 
@@ -98,11 +98,11 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-Most of these quirks violate another property than agreement, so there is no column for agreement.
+This table has no column for disagreement, because most of these quirks violate other properties.
 
 - *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
 - *No scenario* means that the failing schedule cannot be written as a scenario.
-- A dash means that random schedules hardly ever show the quirk.
+- A dash under *seeds until violated* means that random schedules hardly ever find the bug, so it was not measured.
 
 | quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |

@@ -226,6 +226,41 @@ const burstLossesMin = 4;
 
 export type CoverageGoal = (typeof singleDecreeCoverageGoals)[number] | (typeof logCoverageGoals)[number];
 
+/** The names of goals are keys in JSON reports, so they cannot change. These names need other words on the screen. */
+const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGoal, string>([
+  ['a crash before-persist', 'a crash just before a disk write'],
+  ['a crash torn-persist', 'a crash in the middle of a disk write'],
+  ['a crash after-persist', 'a crash just after a disk write'],
+  ['a crash before-send', 'a crash just before a message is sent'],
+  [
+    'a datagram refused by a new disk',
+    'a message refused because its sender did not know that the receiver had lost its disk',
+  ],
+  ['a dead neighbour passed over', 'a node that was skipped in an election because it did not answer'],
+  ['a value adopted', 'a proposer that adopted a value reported in a promise'],
+  ['a client that moved on', 'a client that gave up on one proposer and tried another'],
+  ['a wiped acceptor asked to vote', 'an acceptor that was asked to vote after it had lost its disk'],
+  ['a leader of another round after a restart', 'a leader that restarted and was elected again with a higher ballot'],
+  [
+    'slots in flight at a change of leaders',
+    'a leader that was elected while some proposed slots were not yet applied',
+  ],
+  ['a hole filled with a no-op', 'a gap in the log that was filled with a no-op'],
+  ['a promise of some slots only', 'a promise from an acceptor that had already discarded some of the requested slots'],
+  ['a decision told with a heartbeat', 'a node that learned a decision from a heartbeat'],
+  ['a missed decision fetched', 'a node that fetched a decision that it had missed'],
+  ['slots forgotten', 'an acceptor that discarded old slots after a snapshot'],
+  ['a client sent on to the leader', 'a client that was redirected to the leader'],
+  ['a change of the members', 'a membership change'],
+  ['two changes of the members at once', 'a membership change that was decided before the previous one took effect'],
+  ['a joiner that caught up', 'a joining replica that caught up with the log'],
+  ['a wiped member with a new seat', 'a replica that lost its disk and was added again as a new member'],
+  ['votes of several steps in one message', 'an acceptor that answered several accept messages with one reply'],
+]);
+
+/** Returns the words for a goal in the printed report. Most names are plain enough, and are returned unchanged. */
+export const describeCoverageGoal = (name: string): string => coverageGoalDescriptions.get(name) ?? name;
+
 /** Returns the goals for runs of this preset. */
 export const coverageGoalsOf = ({ configuration }: Pick<Preset, 'configuration'>): readonly CoverageGoal[] =>
   goalsByProtocol[paxosProtocolOf(configuration)];

@@ -129,9 +129,10 @@ const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner 
 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
-  if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork} ${whenText}` };
-  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork} ${whenText}` };
-  return { state: 'held', text: 'no decision was required: too few nodes were left, or no client had a value' };
+  if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
+  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}; this was done ${whenText}` };
+  const text = 'this run was not expected to decide anything, since too few nodes were left or no client had a value';
+  return { state: 'held', text };
 }
 
 /** Runs a random walk with the full checker, which also reports what follows from the first violation. */
@@ -184,9 +185,9 @@ const emptyVerdict: Verdict = {
 };
 
 function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): ExpectationState {
-  const after = `after ${stepDescriptions.length} steps`;
-  if (pendingWork !== null) return { state: 'failed', text: `${after} and a recovery period, ${pendingWork}` };
-  return { state: 'held', text: `${after} and a recovery period, no node had work left` };
+  const after = `after ${stepDescriptions.length} random steps and some time to recover`;
+  if (pendingWork !== null) return { state: 'failed', text: `${after}, ${pendingWork}` };
+  return { state: 'held', text: `${after}, no node had work left` };
 }
 
 /**

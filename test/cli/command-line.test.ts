@@ -75,25 +75,31 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['explore --acceptors 0', '--acceptors 0: expected a whole number from 1 to 7; see --help'],
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
-  ['explore --loss --duplicate any', '--loss has no effect with --duplicate any, which already covers lost messages'],
+  [
+    'explore --loss --duplicate any',
+    '--loss has no effect with --duplicate any: each message may then arrive any number of times, or never',
+  ],
   [
     'explore --quirk answers-before-sync',
-    '--quirk answers-before-sync cannot be explored: the bug is outside proposers, acceptors and learners; ' +
-      'see paxos-tui gallery answers-before-sync',
+    '--quirk answers-before-sync cannot be explored: explore assumes that nodes sync their disks ' +
+      'before they answer, and never lose a disk; see paxos-tui gallery answers-before-sync',
   ],
-  ['explore --quirk forgets-promis', 'there is no broken version forgets-promis; did you mean forgets-promise?'],
+  ['explore --quirk forgets-promis', 'there is no broken version "forgets-promis"; did you mean forgets-promise?'],
   ['explore --slots 2', '--slots needs --log'],
   [
     'explore --only safe-at --log',
-    '--only safe-at is not checked with --log; choose from agreement, promise-monotone, ' +
+    '--only safe-at: this property is not checked with --log; choose from agreement, promise-monotone, ' +
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
   ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
-  ['explore --log --timers 1', 'leave out --timers: a replicated log is always explored with resent messages'],
+  [
+    'explore --log --timers 1',
+    'leave out --timers: it limits how often messages are resent, but with --log they may always arrive again',
+  ],
   [
     'explore --quirk unites-runs',
-    '--quirk unites-runs is a bug of the atomic broadcast, which explore does not cover; see paxos-tui gallery unites-runs',
+    '--quirk unites-runs breaks the atomic broadcast, which explore does not cover; see paxos-tui gallery unites-runs',
   ],
   ['explore --quirk executes-again', '--quirk executes-again needs --log: it is a bug of replicated logs'],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
@@ -103,8 +109,8 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   [
     'explore --log --quirk joiner-votes',
-    '--quirk joiner-votes cannot be explored: explore --log covers only ballots, votes and decisions; ' +
-      'see paxos-tui gallery joiner-votes',
+    '--quirk joiner-votes breaks a part of the log that is not explored: ' +
+      'the search covers only ballots, votes and decisions; see paxos-tui gallery joiner-votes',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['explore run2', 'too many arguments: expected 0, found 1; see --help'],

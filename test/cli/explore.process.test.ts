@@ -19,9 +19,9 @@ test('a small world is complete, the same on one core and on two', async () => {
   const words = ['explore', '--proposers', '1', '--learners', '1', '--crash', '1'];
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold within these bounds\nbounds: /);
+  expect(stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold within the bounds below\nbounds: /);
   expect(stdout).toContain(
-    'bounds: 1 proposer, 3 acceptors, 1 learner, ballots to round 1, no duplicates, 1 ' +
+    'bounds: 1 proposer, 3 acceptors, 1 learner, ballots up to round 1, no duplicates, 1 ' +
       `crash, no retransmissions, ${bounds}`,
   );
   expect(stderr).toMatch(

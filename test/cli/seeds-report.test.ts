@@ -116,7 +116,7 @@ describe('what is kept of seeds', () => {
       { first: 20, last: 49 },
       { first: 60, last: 100 },
     ]);
-    expect(missingSeedLines(kept)).toEqual(['not run: 81 seeds, 1..10, 20..49, 60..100']);
+    expect(missingSeedLines(kept)).toEqual(['there are no results for 81 seeds (1..10, 20..49, 60..100)']);
   });
 
   test('keeps the lowest failures, and the worst for the exit code', () => {
@@ -141,8 +141,15 @@ describe('the summary', () => {
     expect(linesOf(1_000, duelless).slice(2)).toEqual(['25 of 26 coverage goals reached; missing: a duel']);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       '25 of 26 coverage goals reached; missing: a duel',
-      'none of 1,001 seeds reached these goals; ' +
-        'this cluster may be unable to reach them (for example, a duel needs two proposers)',
+      'none of 1,001 seeds led to these situations; ' +
+        'they may be impossible in this cluster (for example, a duel needs two proposers)',
+    ]);
+  });
+
+  test('describes a missing goal in plain words if its name is unclear', () => {
+    const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
+    expect(linesOf(1_000, others).slice(2)).toEqual([
+      '25 of 26 coverage goals reached; missing: an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
 

@@ -29,12 +29,13 @@ test('a failing seed is told before and after, and then as a scenario with its v
   const { code, stdout } = await shrunk({});
   expect(code).toBe(1);
   const [headline = '', blank, ...scenario] = stdout.split('\n');
-  const sizes = /^seed 1: agreement violated; (3,\d{3} events, 8 nodes) -> (\d+ events, \d nodes)$/.exec(headline);
+  const sizes = /^seed 1: agreement violated; (3,\d{3} events on 8 nodes) -> (\d+ events on \d nodes)$/.exec(headline);
   expect(blank).toBe('');
   expect(scenario[0]).toBe('# agreement is violated: two values are decided in decree 0: y and x.');
   const [about = ''] = scenario.join('\n').split('\ncluster ');
   expect(about.replaceAll('\n# ', ' ')).toContain(
-    ` Shrunk from seed 1 of duel with promises-any-ballot under random faults: ${sizes?.[1]} became ${sizes?.[2]}.`,
+    ' This is a shortened run of the preset duel with promises-any-ballot under random faults (seed 1). ' +
+      `The original had ${sizes?.[1]}; this one has ${sizes?.[2]}.`,
   );
   const replay = replayScenario(scenario.join('\n'), createMachine);
   expect(replay).toMatchObject({ ok: true, text: scenario.join('\n') });

@@ -66,11 +66,15 @@ describe('one seed', () => {
 
   test('that holds every property leaves nothing to shrink; one that only decides nothing is not shrunk', async () => {
     const sound = await runHere('sim', 'run3', '--seed', '6', '--swarm', '--shrink');
-    expect(sound).toEqual({ code: 0, stdout: 'seed 6: nothing to shrink, every property held\n', stderr: '' });
+    expect(sound).toEqual({
+      code: 0,
+      stdout: 'seed 6: every property held, so --shrink has no failing run to shorten\n',
+      stderr: '',
+    });
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: nothing to shrink, every property held \(only safety violations can be shrunk\)\n/,
+      /^seed 1: every property held, and --shrink can only shorten a run that violates safety\n/,
     );
   });
 
@@ -113,7 +117,7 @@ describe('many seeds', () => {
     const { code, stdout, stderr } = await run('sim', 'run3', '--seeds', '1..4', '--cores', '2');
     expect(code).toBe(0);
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 run, every property held\n/);
-    expect(stdout).toMatch(/^[\d,]+ events, \d+ decrees; each seed ran twice, to compare the traces\n/m);
+    expect(stdout).toMatch(/^[\d,]+ events, \d+ decrees; each seed ran twice, to check that it gives the same run\n/m);
     expect(stdout).toMatch(/^\d+ of \d+ coverage goals reached/m);
     // After a line of progress, on a slow machine.
     expect(stderr).toMatch(/(^|\n)paxos-tui: [\d,]+ events of 4 seeds in [\d.]+ s, [\d,]+ events a second\n$/);
@@ -174,7 +178,8 @@ describe('seeds on many machines', () => {
     expect(early.code).toBe(4);
     const missing = 'sim run3 --seeds 3..4 --report 3-4.json';
     expect(early.stderr).toBe(
-      `paxos-tui: not run: 2 seeds, 3..4; run them with "paxos-tui ${missing}", then merge the new file too\n`,
+      'paxos-tui: there are no results for 2 seeds (3..4); ' +
+        `run them with "paxos-tui ${missing}", then merge the new file too\n`,
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });
@@ -201,7 +206,7 @@ describe('seeds on many machines', () => {
       });
     }
     const other = await run('sim', 'run2', ...seeds, '--report', file('whole.json'));
-    expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining('belongs to another run') });
+    expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot be continued, since it ') });
   });
 
   test('go on where they were ended, and are not run twice', async () => {

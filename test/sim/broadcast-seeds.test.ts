@@ -30,7 +30,10 @@ test('with one acceptor of three nothing is asked for, and nothing is decided', 
     onRecord: () => {},
   });
   expect({ outcome, decrees }).toEqual({
-    outcome: { state: 'held', text: 'no decision was required: too few nodes were left, or no client had a value' },
+    outcome: {
+      state: 'held',
+      text: 'this run was not expected to decide anything, since too few nodes were left or no client had a value',
+    },
     decrees: 0,
   });
   expect(verdict.state).toBe('holds');

@@ -125,7 +125,7 @@ describe('what goes wrong fails its seed', () => {
 
   test('a decree that is owed and not decided', () => {
     const { failures } = runSeed({ preset: run3, seed: 1, createMachine: neverAccepts }, false);
-    const text = expect.stringMatching(/^decree \d+ was not decided \d+ ms after the faults stopped/);
+    const text = expect.stringMatching(/^decree \d+ was not decided; this was checked \d+ ms after the faults stopped/);
     expect(failures[0]?.trial.outcome).toEqual({ state: 'failed', text });
   });
 

@@ -41,7 +41,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    const reason = 'is a bug of the atomic broadcast, which explore does not cover';
+    const reason = 'breaks the atomic broadcast, which explore does not cover';
     return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
@@ -58,13 +58,13 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `--only ${only} needs --log: ${only} is a property of a log`;
   if (loss === true && duplicate === 'any')
-    return '--loss has no effect with --duplicate any, which already covers lost messages';
+    return '--loss has no effect with --duplicate any: each message may then arrive any number of times, or never';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
-    const seeGallery = `see paxos-tui gallery ${outside}`;
-    return `--quirk ${outside} cannot be explored: the bug is outside proposers, acceptors and learners; ${seeGallery}`;
+    const reason = 'explore assumes that nodes sync their disks before they answer, and never lose a disk';
+    return `--quirk ${outside} cannot be explored: ${reason}; see paxos-tui gallery ${outside}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
   return { type: 'decree', bounds: { ...counts, duplicates: duplicate, crashes: crash, loss: loss === true } };
@@ -78,7 +78,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
   if (options.timers !== undefined)
-    return 'leave out --timers: a replicated log is always explored with resent messages';
+    return 'leave out --timers: it limits how often messages are resent, but with --log they may always arrive again';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],
@@ -88,12 +88,12 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     if (value > max) return `${name} ${value}: expected at most ${max} for ${formatQuantity(acceptors, 'replica')}`;
   }
   if (only !== undefined && !checkedLogProperties.includes(only)) {
-    return `--only ${only} is not checked with --log; choose from ${checkedLogProperties.join(', ')}`;
+    return `--only ${only}: this property is not checked with --log; choose from ${checkedLogProperties.join(', ')}`;
   }
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'cannot be explored: explore --log covers only ballots, votes and decisions'
+      ? 'breaks a part of the log that is not explored: the search covers only ballots, votes and decisions'
       : 'does not affect replicated logs: leave out --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }

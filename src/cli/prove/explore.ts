@@ -40,7 +40,7 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
   const interruption = watchForInterruption();
   reportBugs({ quirks });
   const idle = subject.type === 'decree' ? quirks.find(isLogBug) : undefined;
-  if (idle !== undefined) printNotice(`${idle} only affects replicated logs: add --log to explore it`);
+  if (idle !== undefined) printNotice(`the bug "${idle}" only affects replicated logs: add --log to explore it`);
   const coreUrl = new URL('./explore-core.cjs', import.meta.url);
   const progress = createExploreProgress(process.stderr, () => performance.now());
   const startMs = performance.now();
@@ -99,7 +99,7 @@ function printExploration(
   const size = `${formatQuantity(states, 'state').replace(/^\d+/, (count) => formatThousands(Number(count)))}`;
   const held = only === null ? 'all properties hold' : `${only} holds`;
   const lines: string[] = [];
-  if (end.state === 'complete') lines.push(`complete: ${size}, depth ${depth}; ${held} within these bounds`);
+  if (end.state === 'complete') lines.push(`complete: ${size}, depth ${depth}; ${held} within the bounds below`);
   if (end.state === 'stopped') lines.push(`interrupted: ${size}, depth ${depth}; no violation so far`);
   if (end.state === 'full') lines.push(`stopped at --states-max: ${size}, depth ${depth}; no violation so far`);
   if (found !== null) lines.push(...violationLines(found, size, writtenTo));

@@ -63,7 +63,8 @@ const brokenVersionJson = ({ name, sentence, breaks, known }: BrokenVersion) => 
 
 function introductionLines({ name, sentence, known }: BrokenVersion): readonly string[] {
   const columns = reportColumns();
-  return [name, ...indentText(sentence, columns), ...(known === null ? [] : indentText(`Known: ${known}`, columns))];
+  const background = known === null ? [] : indentText(`Background: ${known}`, columns);
+  return [name, ...indentText(sentence, columns), ...background];
 }
 
 /**

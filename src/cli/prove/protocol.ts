@@ -85,7 +85,7 @@ function reportRun(
     const needed = faultLines(faults).map((line) => `  ${line}\n`);
     if (needed.length > 0) process.stdout.write(`with these faults:\n${needed.join('')}`);
     if (options.record === undefined)
-      process.stdout.write(`see it: ${command} --record run.ndjson; paxos-tui replay run.ndjson\n`);
+      process.stdout.write(`to watch this run: ${command} --record run.ndjson; paxos-tui replay run.ndjson\n`);
   }
   return exitCodeWithRecording(recordingProblem, exitCodeOf(verdict, result));
 }
@@ -103,7 +103,7 @@ const faultLines = ({ rules, events }: ProtocolFaults): readonly string[] => [
 const ruleWords = (rule: FaultRule): readonly string[] => [
   ...(rule.lossRatio > 0 ? [`${formatRatio(rule.lossRatio)} of the messages are lost`] : []),
   ...(rule.duplicateRatio > 0 ? [`${formatRatio(rule.duplicateRatio)} of the messages arrive twice`] : []),
-  ...(rule.delayMaxMs > 0 ? [`messages take up to ${rule.delayMaxMs} ms longer`] : []),
+  ...(rule.delayMaxMs > 0 ? [`messages are delayed by up to ${rule.delayMaxMs} ms`] : []),
   ...(rule.reorderRatio > 0 ? [`${formatRatio(rule.reorderRatio)} of the messages are overtaken by later ones`] : []),
   ...(rule.burst === noFault.burst ? [] : ['messages are lost in bursts']),
 ];

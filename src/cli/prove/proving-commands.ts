@@ -10,13 +10,13 @@ import { logBoundsMax, checkedLogProperties } from '../../sim/explore/log/bounds
 import type { ExploreOptions } from './explore-options.js';
 
 const simHelpText = `
-Also for this command:
+General options that also apply:
   --seed <number>    the seed to run (default: the preset's, or 1); the same
                      preset and seed always give the same run
   --set <key=value>  change a setting of the preset; may be repeated
-  --json             print the trace as NDJSON, and the verdict on stderr; with
-                     --seeds or --shrink: one object
-  --record <file>    save the trace for the commands check, why and replay
+  --json             print each event as a line of JSON, and the verdict on
+                     stderr; with --seeds or --shrink: print one object
+  --record <file>    record the run for the commands check, why and replay
 
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict
@@ -24,7 +24,7 @@ Examples:
   paxos-tui sim run2 --seeds 1..10000  ten thousand seeds on all cores; stop at
                                        the first failure
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
-                                       which seed finds this bug?
+                                       which seed exposes this broken Paxos?
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
                                        show the bug in as few steps as possible
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
@@ -33,29 +33,38 @@ Examples:
                                        a protocol of your own, with random
                                        faults: see docs/library.md
   paxos-tui sim duel --seed 3 --json | head
-                                       print the trace itself
+                                       print the events as JSON
 
-Random faults (--seeds, --swarm) come in two phases. First, messages are lost
-(up to 30 %), duplicated (up to 50 %), delayed and reordered; links are cut,
-networks are partitioned; nodes are killed, crash at chosen points, restart,
-pause and lose their disks. Safety is checked after every step. Then the faults
-stop, a majority of the nodes comes back, and the open decree must be decided
-within a minute of virtual time.
+Random faults (--seeds, --swarm):
+  A run begins with a period of faults:
+  - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
+    reordered. Links are cut, and the network is partitioned.
+  - Nodes are killed, crash in the middle of a step, restart, pause and lose
+    their disks.
+  Safety is checked after every step. Then the faults stop, and a majority of
+  the nodes comes back. Now the cluster is expected to make progress: it must
+  decide on a value within a minute of simulated time.
 
-A random walk (--strokes) has no clock and no network. It picks random steps
-such as "elect r1 with the promises of r0 and r2", "propose" and "restart", so
-several nodes may lead at once. At the end all messages are delivered, and every
-node must finish its pending work.
+Random walks (--strokes):
+  A random walk simulates neither time nor a network. It picks one random step
+  after another, such as "elect r1 with the promises of r0 and r2", "propose" or
+  "restart". It does not wait for timeouts, so it often elects a new leader
+  while the old one still leads. At the end all messages are delivered, and
+  every node is expected to finish its pending work.
 
 Exit codes:
-  0 every property and the expectation held   1 a property was violated
-  2 bad usage or input                        3 the expectation failed
-  4 the verdict is unknown                    70 two runs of one seed differ
-  129, 130, 143 ended by a signal             141 the output pipe was closed
+  0 every property held, and the run ended as expected
+  1 a property was violated
+  2 bad usage or input
+  3 the run did not end as expected; for example, nothing was decided in time
+  4 the verdict is unknown
+  70 one seed gave two different runs
+  129, 130, 143 ended by a signal
+  141 the output pipe was closed
 `;
 
 const scenarioHelpText = `
-Also for this command:
+General options that also apply:
   --json  without a name: print the list as one object per line
 
 Examples:
@@ -67,42 +76,47 @@ Examples:
 
 A scenario is a text file of commands. Each command is followed by ---- and its
 answer, which says what the cluster did. Lines that begin with # are comments.
+An answer that differs from the file is printed with its line number; --write
+updates such answers and adds missing ones.
 
+Commands for single-decree Paxos:
   cluster proposers=1 acceptors=3 learners=1 clients=1
-  propose c5 value=x
-  deliver c5->p0 request
-  deliver all prepare
+                           create the nodes; add quirk=NAME to run a broken
+                           version of Paxos (see "paxos-tui gallery")
+  propose c5 value=x       the client c5 asks for the value x
+  deliver c5->p0 request   deliver one message: give FROM->TO and the first
+                           words of the message
+  deliver all prepare      deliver every prepare message in flight
+  verdict                  check the whole run
 
-To select a message in flight, give FROM->TO and the first words of the message;
-"all" selects every message that matches.
-
-Other commands are drop, duplicate, inject, timer, crash, restart, pause,
-resume, hold-disk, sync, state, in-flight, timers, open-decree, election, and
-verdict, which checks the whole run. A cluster with quirk=NAME is broken on
-purpose (see "paxos-tui gallery"). An answer that differs from the file is
-printed with its line number; --write updates such answers and adds missing
-ones.
-
-For a replicated log, \`lead\` elects a leader in one command, and \`quietly\`
-shortens an answer:
-
-  cluster replicas=3 joiners=1 clients=1 app=kv window=4 snapshot-every=100
-  lead r0 with r1,r2
-  propose c4 value=put a x filled=5000
+Commands for a replicated log:
+  cluster replicas=3 joiners=1 clients=1 app=kv
+                           a key-value store with three replicas, and a fourth
+                           that may join later
+  lead r0 with r1,r2       make r0 the leader, with promises from r1 and r2
+  propose c4 value=put a x
+                           the client c4 sends the command "put a x"
   quietly deliver everything
-  campaign r2 with r1
-  applied
+                           deliver all messages; "quietly" shortens the answer
+  campaign r2 with r1      r2 starts phase 1, to become the leader
+  applied                  show how far each replica has executed the log
 
-In an atomic broadcast, messages go to groups, and a proposer may be started
-twice:
-
+Commands for an atomic broadcast:
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
-  lead p1 with a1,a2
-  submit c1 value=x
+                           the learner l1 stays down until "start l1"
+  lead p1 with a1,a2       make p1 the leader, with promises from a1 and a2
+  submit c1 value=x        the client c1 sends x to all proposers
   deliver p1->acceptors accept
-  start p1 again
+                           deliver a message to a whole group
+  start p1 again           start a second process with the same id as p1
 
-docs/scenarios.md in the repository has every command.
+Other commands:
+  for messages             drop, duplicate, inject, in-flight
+  for nodes                crash, restart, pause, resume, timer, timers
+  for disks                hold-disk, sync, state
+  for the cluster          open-decree, election
+
+docs/scenarios.md in the repository explains every command and setting.
 
 Exit codes:
   0 every answer matches the file   1 an answer differs
@@ -114,24 +128,30 @@ type SetExitCode = (code: number) => void;
 export function addSimCommand(program: Command, installation: Installation, setExitCode: SetExitCode): void {
   program
     .command('sim')
-    .description('simulate a preset: show each message of one run, or test many seeds on all cores')
+    .description('simulate a cluster: show each message of one run, or test many random runs on all cores')
     .argument('[preset]', "a preset's name or file, or a .js file with your own protocol")
     .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
-    .option('--swarm', "with --seed: replace the preset's faults with random faults, as --seeds always does")
-    .option('--strokes', 'take random steps without a clock, so several nodes may lead at once (logs and broadcasts)')
-    .option('--small', 'use only a few members, commands and slots of a log, so that rare cases happen sooner')
+    .option('--swarm', "in a single run, replace the preset's faults with the random faults that --seeds uses")
+    .option('--strokes', 'test a replicated log or an atomic broadcast with a random walk (explained below)')
+    .option(
+      '--small',
+      'make a replicated log small (few replicas, commands and slots), so that rare cases happen sooner',
+    )
     .option('--shrink', 'if the run violates a property, reduce it to a scenario with as few commands as possible')
     .option('--out <file>', 'with --shrink: write the scenario to this file')
     .option('--quirk <name>', 'run a broken version of Paxos (see "paxos-tui gallery"); may be repeated', appendValue)
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: run every n-th seed twice and compare the traces; 0 turns this off (default: 1)',
+      'with --seeds: run every n-th seed twice and compare the runs; 0 turns this off (default: 1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
     .option('--shard <k/n>', 'with --seeds: split the seeds into n parts, one per machine, and run part k', parseShard)
-    .option('--report <file>', 'with --seeds: save the results to this file; rerun the command to resume')
+    .option(
+      '--report <file>',
+      'with --seeds: save the results to this file; if interrupted, the same command continues from there',
+    )
     .option('--merge <files...>', 'combine the --report files of several machines')
     .addHelpText('after', simHelpText)
     .action(async (preset: string | undefined, own: SimOptions) => {
@@ -150,7 +170,7 @@ export function addScenarioCommand(
     .description('replay scenarios that show the rules of the protocol; list them if no name is given')
     .argument('[name...]', 'names of scenarios, or files of your own')
     .option('--write', "write the cluster's answer to each command into the file")
-    .option('--quiet', 'print only the answers that differ from the file')
+    .option('--quiet', "print only where the cluster's answer to a command differs from the file")
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
       if (names.length === 0) {
@@ -183,7 +203,7 @@ function parseShard(text: string): Shard {
 // The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
 
 const galleryHelpText = `
-Also for this command:
+General options that also apply:
   --headless  no dashboard: print the run and why a property is violated
   --json      print the run, or the list of broken versions, as JSON
 
@@ -193,7 +213,8 @@ Examples:
   paxos-tui gallery forgets-promise --headless
                                      print the same run
   paxos-tui sim run2 --seeds 1..100 --quirk forgets-promise
-                                     find the bug with random faults
+                                     run this broken version under random
+                                     faults, until the bug shows
 
 Exit codes:
   0 the list was printed, or the run was shown in the dashboard
@@ -221,28 +242,37 @@ export function addGalleryCommand(
 // The command `explore`: a model checker that visits every reachable state within bounds.
 
 const exploreHelpText = `
-Also for this command:
+General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
           scenario of a violation
 
 This is a model checker for the code that the nodes run. It visits the states
 breadth first, so the run that it prints for a violation is a shortest one.
 
-The search covers proposers, acceptors and learners. It starts after the
-election, and each proposer has one request with its own value. Messages arrive
-in any order, or never, so every loss is covered. --loss makes each loss an
-explicit step, which adds states but gives the same verdict. A node that crashes
-restarts from its disk at once; it may also crash after its disk is synced and
-before it sends anything. States that differ only in the names of acceptors
-count once (symmetry reduction). Each proposer, round, learner, crash and
-duplicate multiplies the number of states, so you may want to set --states-max.
+Each proposer, round, learner, crash and duplicate multiplies the number of
+states, so you may want to set --states-max.
 
-With --log, the nodes are replicas of a log. --proposers sets how many of them
-may lead, each with one client. A message from a candidate or leader may arrive
-at any time, and any number of times or never. The replies of a quorum arrive
-together. A rejection arrives immediately or never. A replica that asks for
-decisions (--catch-up) gets them immediately. Not explored: heartbeats that
-carry no decision, reads, snapshots, membership changes, and bootstrapping.
+What is explored for single-decree Paxos:
+  - The nodes are proposers, acceptors and learners. The search skips the leader
+    election at the start. Each proposer has one request with its own value.
+  - Messages arrive in any order, or never. A message that never arrives is as
+    good as lost, so you do not need --loss. That option also drops messages
+    explicitly, which adds states but gives the same verdict.
+  - A node that crashes restarts from its disk at once. It may also crash
+    between syncing its disk and sending its messages.
+  - States that differ only in the names of acceptors count once (symmetry
+    reduction).
+
+What is explored with --log:
+  - The nodes are replicas of a log. --proposers sets how many of them may lead,
+    each with one client.
+  - A message from a leader, or from a replica that tries to become one, may
+    arrive at any time, and any number of times or never.
+  - Replies are simplified, to keep the search small. The promises or votes of
+    a quorum arrive together. A rejection arrives immediately or never. A
+    replica that asks for missed decisions (--catch-up) gets them immediately.
+  - Heartbeats are explored only if they announce a decision. Reads, snapshots,
+    membership changes and the forming of the cluster are not explored.
 
 Examples:
   paxos-tui explore --acceptors 3 --proposers 2 --rounds 1
@@ -287,7 +317,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       'how many times each retransmission timer may fire (default: 0)',
       wholeNumberParser(0, timers),
     )
-    .option('--loss', 'make each message loss an explicit step')
+    .option('--loss', 'drop messages explicitly, instead of just never delivering them (same verdict, more states)')
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
       '--catch-up <n>',
@@ -302,7 +332,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .option('--quirk <name>', 'explore a broken version of Paxos (see "paxos-tui gallery")')
     .option('--states-max <n>', 'stop after this many states', wholeNumberParser(1, 1_000_000_000))
     .option('--cores <n>', 'number of cores to use (default: all)', wholeNumberParser(1, 64))
-    .option('--out <file>', 'save a run that violates a property to this file, as a scenario')
+    .option('--out <file>', 'if a run violates a property, save it to this file as a scenario')
     .addHelpText('after', exploreHelpText)
     .action(async (own: ExploreOptions) => {
       const { runExploreCommand } = await import('./explore.js');

@@ -79,7 +79,7 @@ function changesText(unanswered: number, different: number): string {
 
 function writeAnswers(file: string, before: string, after: string, what: string): number {
   if (before === after) {
-    printNotice(`${file}: all answers are already up to date`);
+    printNotice(`${file}: nothing to update; the file already has the cluster's answer to each command`);
     return exitCodes.success;
   }
   try {

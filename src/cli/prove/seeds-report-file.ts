@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import * as v from 'valibot';
 import { writeWholeLines } from '../../schema/line-file.js';
+import { describeCoverageGoal } from '../../sim/coverage-goals.js';
 import { formatQuantity, formatThousands } from '../../views/words.js';
 import { exitCodes } from '../exit-codes.js';
 import type { SeedRange } from '../run-options.js';
@@ -155,7 +156,7 @@ const reportStartPattern = /^\s*\{\s*"format":\s*"paxos-tui seeds/;
  */
 const truncatedReportText = (file: string, text: string): string =>
   `${file}: ${text.trim() === '' ? 'the file is empty' : 'the end of the report is missing'}; ` +
-  'copy the file again, or delete it and run its seeds again';
+  'copy the file again, or delete it and repeat the "sim --seeds" command that wrote it';
 
 const notAReportText = (file: string): string =>
   `${file}: this is not a report written by "sim --seeds A..B --report FILE"`;
@@ -167,20 +168,20 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another name` };
   const difference = continueProblem(read.report, empty);
   if (difference === null) return read;
-  return { ok: false, reason: `--report ${file}: belongs to another run (${difference}); choose another name` };
+  return { ok: false, reason: `--report ${file}: cannot be continued, since ${difference}; choose another name` };
 }
 
 /** Returns why a run cannot continue an earlier report, or null. */
 function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   const difference = mergeProblem(one, other);
   if (difference !== null || (one.first === other.first && one.last === other.last)) return difference;
-  return `${one.first}..${one.last}, not ${other.first}..${other.last}`;
+  return `it is for the seeds ${one.first}..${one.last}, not ${other.first}..${other.last}`;
 }
 
 /** Returns why two reports cannot be added up, or null. */
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
-  if (one.command !== other.command) return `${one.command}, not ${other.command}`;
-  return one.core === other.core ? null : 'another version of the program';
+  if (one.command !== other.command) return `it was written by "${one.command}", not "${other.command}"`;
+  return one.core === other.core ? null : 'it was written by another version of paxos-tui';
 }
 
 /** Writes the file completely or not at all. Returns why it could not be written, or null. */
@@ -198,7 +199,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 
 /** If a coverage goal is still missed after this many seeds, the summary shows `unreachableGoalHint`. */
 const seedsForFullCoverage = 1_000;
-const unreachableGoalHint = 'this cluster may be unable to reach them (for example, a duel needs two proposers)';
+const unreachableGoalHint = 'they may be impossible in this cluster (for example, a duel needs two proposers)';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -212,16 +213,16 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${formatThousands(seeds)}${of} run, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
-      unseen.length === 0 ? '' : `; missing: ${unseen.join(', ')}`
+      unseen.length === 0 ? '' : `; missing: ${unseen.map(describeCoverageGoal).join(', ')}`
     }`,
-    ...(isTame ? [`none of ${formatThousands(seeds)} seeds reached these goals; ${unreachableGoalHint}`] : []),
+    ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
   if (repeated === 0) return 'no seed ran twice';
   const which = repeated === seeds ? 'each seed' : `${formatThousands(repeated)} of the seeds`;
-  return `${which} ran twice, to compare the traces`;
+  return `${which} ran twice, to check that it gives the same run`;
 }
 
 /** Names the seeds that were not run yet. */
@@ -231,5 +232,5 @@ export function missingSeedLines(kept: SeedsReportFile): readonly string[] {
   if (seeds === 0) return [];
   const ranges = missing.slice(0, failuresShownMax).map(({ first, last }) => `${first}..${last}`);
   const more = missing.length > ranges.length ? ` and ${missing.length - ranges.length} more ranges` : '';
-  return [`not run: ${formatQuantity(seeds, 'seed')}, ${ranges.join(', ')}${more}`];
+  return [`there are no results for ${formatQuantity(seeds, 'seed')} (${ranges.join(', ')}${more})`];
 }

@@ -31,7 +31,8 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(
-      `seed ${seed} cannot be shrunk: replaying its messages as a scenario does not violate ${outcome.property}`,
+      `seed ${seed} violates ${outcome.property}, but --shrink cannot turn the run into a short scenario: ` +
+        'the violation disappears when the same messages are replayed as a scenario',
     );
     return exitCodes.propertyViolated;
   }
@@ -59,17 +60,18 @@ const printableLines = (text: string): string => text.split('\n').map(printable)
 function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedResult): number {
   if (verdict.state === 'unknown') {
     process.stdout.write(
-      `seed ${seed}: nothing to shrink, since safety could not be fully checked: ${verdict.unknown[0]}\n`,
+      `seed ${seed}: no violation was found, so --shrink has no failing run to shorten\n` +
+        `safety could not be fully checked: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
   if (outcome.state !== 'failed') {
-    process.stdout.write(`seed ${seed}: nothing to shrink, every property held\n`);
+    process.stdout.write(`seed ${seed}: every property held, so --shrink has no failing run to shorten\n`);
     return exitCodes.success;
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: nothing to shrink, every property held (only safety violations can be shrunk)\n` +
+    `seed ${seed}: every property held, and --shrink can only shorten a run that violates safety\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
@@ -79,12 +81,14 @@ const headlineOf = (seed: number, { property, before, after }: ShrunkSeed): stri
   `seed ${seed}: ${property} violated; ${runSizeText(before)} -> ${runSizeText(after)}`;
 
 const runSizeText = ({ events, nodes }: ShrunkSeed['before']): string =>
-  `${formatThousands(events)} ${events === 1 ? 'event' : 'events'}, ${formatQuantity(nodes, 'node')}`;
+  `${formatThousands(events)} ${events === 1 ? 'event' : 'events'} on ${formatQuantity(nodes, 'node')}`;
 
 function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
-  if (keptPart === 'decrees') notes.push('the scenario keeps the other decrees: without them, no property is violated');
-  if (keptPart === 'election') notes.push('the scenario keeps the election: without it, no property is violated');
+  if (keptPart === 'decrees')
+    notes.push('the violation did not occur with one decree alone, so the scenario was made from all decrees');
+  if (keptPart === 'election')
+    notes.push('the scenario includes the leader election, since the violation occurred only with it');
   if (!isMinimal) notes.push('the search hit its limit, so a shorter scenario may exist');
   return notes;
 }
@@ -99,6 +103,7 @@ function scenarioComment(
   const faults = { plain: '', swarm: ' under random faults', strokes: ' on a random walk' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
-    `Shrunk from seed ${seed} of ${name}${wrong}${faults}: ${runSizeText(before)} became ${runSizeText(after)}.`,
+    `This is a shortened run of the preset ${name}${wrong}${faults} (seed ${seed}). ` +
+      `The original had ${runSizeText(before)}; this one has ${runSizeText(after)}.`,
   ];
 }

@@ -104,7 +104,7 @@ const protocolSupport: {
   };
 } = {
   decrees: {
-    name: 'single decrees',
+    name: 'single-decree Paxos',
     hasSmallPresets: false,
     hasRandomWalks: false,
     hasBug: (bug) => !isLogBug(bug) && !isBroadcastBug(bug),
@@ -131,9 +131,10 @@ function protocolProblem(
   bugs: readonly BugName[],
 ): string | null {
   const support = protocolSupport[paxosProtocolOf(configuration)];
-  const found = `${name} runs ${support.name}`;
+  const found = `the preset ${name} uses ${support.name}`;
   if (small === true && !support.hasSmallPresets) return `--small needs a replicated log, but ${found}`;
-  if (strokes === true && !support.hasRandomWalks) return `--strokes needs a log or a broadcast, but ${found}`;
+  if (strokes === true && !support.hasRandomWalks)
+    return `--strokes (a random walk) needs a replicated log or an atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';

@@ -3,7 +3,7 @@ import type { PropertyName } from '../../checker/verdict.js';
 import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../paxos/bugs.js';
 
 export type BugDescription = {
-  /** Describes the bug in a whole sentence. */
+  /** Describes the bug in one or two whole sentences. */
   readonly sentence: string;
   /** The first property other than agreement that the bug violates. */
   readonly breaks: PropertyName;
@@ -31,7 +31,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'forgets-accepted': describeBug(
     'accept-respects-promise',
     'An acceptor does not store what it accepted, so a chosen value can be lost in a restart.',
-    'ScyllaDB let the Paxos state of a row expire, including the accepted value (issue 6149, 2020).',
+    'The database ScyllaDB let its stored Paxos state expire, including the accepted value (issue 6149, 2020).',
   ),
   'accepts-below-promise': describeBug(
     'accept-respects-promise',
@@ -43,9 +43,10 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'An acceptor does not raise its promise when it accepts, so an older proposal can overwrite the accepted one.',
-    'ScyllaDB had this bug in its lightweight transactions: a node accepted a proposal regardless of earlier ones ' +
-      '(issue 6139, 2020).',
+    'An acceptor that accepts a ballot does not also promise it, so an older proposal can overwrite the accepted ' +
+      'one.',
+    'The database ScyllaDB had this bug in its Paxos-based transactions: a node accepted a proposal without ' +
+      'regard to the proposals that it had accepted before (issue 6139, 2020).',
   ),
   'promise-omits-accepted': describeBug(
     'safe-at',
@@ -54,11 +55,12 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'keeps-first-accepted': describeBug(
     'safe-at',
-    'An acceptor remembers and reports the first proposal that it accepted instead of the highest.',
+    'An acceptor remembers and reports the first proposal that it accepted, not the one with the highest ballot.',
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor reports its value with the promised ballot instead of the accepted one, so an old value may win.',
+    'An acceptor reports its value with the ballot that it last promised, not the ballot in which it accepted ' +
+      'the value. So an old value may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -66,7 +68,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'ballots-without-node': describeBug(
     'promise-monotone',
-    'Acceptors compare ballots by round only, so two proposers in the same round do not pre-empt each other.',
+    'A ballot is a round and a node id, but acceptors compare only the round. So two proposers in the same round ' +
+      'do not pre-empt each other.',
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
@@ -75,7 +78,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'A node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem: such a replica must not vote for a while.',
+    'Paxos Made Live (2007), section 5.1, describes this problem: a replica that has lost its disk must not vote ' +
+      'until it has seen a whole new instance of Paxos.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -111,8 +115,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A proposer compares the ballots of accepted values by node first instead of by ' +
-      'round, so an old value may outrank a newer one.',
+    'To find the highest ballot in its promises, a proposer compares node ids before rounds. So it may prefer an ' +
+      'old value to a newer one.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
@@ -124,7 +128,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'counts-promises-by-message': describeBug(
     'safe-at',
-    'A proposer counts promises instead of acceptors, so a duplicated promise can complete a quorum.',
+    'A proposer counts promise messages, not their senders, so a duplicated promise can complete a quorum.',
   ),
   'takes-rejection-for-promise': describeBug(
     'safe-at',
@@ -140,13 +144,14 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'recomputes-value': describeBug(
     'one-value-per-ballot',
-    'A late promise changes the value of the current ballot, so resent accepts carry a different value.',
+    'A proposer changes its proposed value when a late promise arrives. If it then resends its accept message, ' +
+      'one ballot has two values.',
   ),
   'reuses-ballot': describeBug(
     'one-value-per-ballot',
     'A proposer does not store which ballot it uses, and after a restart uses it again for another value.',
-    'Paxos Made Simple (2001), section 2.5, warns of this: a proposer must keep the ' +
-      'highest number it tried in stable storage.',
+    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must keep the highest number it tried ' +
+      'in stable storage.',
   ),
   'believes-one-vote': describeBug(
     'learned-means-chosen',
@@ -159,7 +164,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'counts-across-ballots': describeBug(
     'learned-means-chosen',
     'A learner adds up votes from different ballots, so it may decide although no ballot has a quorum.',
-    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug: counting copies of old-term entries.',
+    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug: a leader treats an entry of an ' +
+      'earlier leader as decided, just because a majority has a copy of it.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
@@ -167,7 +173,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'never-asks-itself': describeBug(
     'progress',
-    'A learner asks all other nodes for their votes, but not its own acceptor, so it may never find a quorum.',
+    'A node is both learner and acceptor. It asks the other nodes for their votes, but leaves out its own vote, ' +
+      'so it may never find a quorum.',
   ),
 };
 
@@ -186,7 +193,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
-    'A promise does not say which slots its acceptor has compacted, so a leader believes that they are empty.',
+    'An acceptor discards old slots after a snapshot, but does not say so in its promise. So a new leader ' +
+      'believes that these slots are empty.',
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
@@ -198,7 +206,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'wiped-member-votes': describeLogBug(
     'membership',
-    'A member is identified only by its number, not by its disk, so it still votes after its disk is wiped.',
+    'A replica whose disk was wiped has forgotten its promises. But the others know it only by its number, take ' +
+      'it for the same member, and still count its votes.',
   ),
   'snapshot-lowers-promise': describeLogBug(
     'promise-monotone',
@@ -206,8 +215,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A restarted acceptor wrongly reports all slots in its snapshot as compacted, so a leader that needs ' +
-      'them waits forever.',
+    'After a restart, an acceptor reports every slot in its snapshot as discarded, even if no other replica ' +
+      'knows the decision yet. A new leader skips such a slot, and waits forever for its decision.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -219,11 +228,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'fills-holes-early': describeLogBug(
     'safe-at',
-    'A leader proposes in slots, and fills gaps with no-ops, before it has a quorum of promises for these slots.',
+    'A leader proposes commands, or no-ops for gaps, in slots for which it does not yet have a quorum of ' +
+      'promises.',
   ),
   'recomputes-batch': describeLogBug(
     'one-value-per-ballot',
-    'When a leader resends an accept, it adds newly arrived commands, so one ballot has two values.',
+    'When a leader resends an accept message, it adds new commands to the proposed batch, so one ballot has two ' +
+      'values.',
   ),
   'counts-refusals': describeLogBug(
     'learned-means-chosen',
@@ -235,11 +246,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader keeps leading after a higher ballot has decided a slot, and reports it as decided in its own ballot.',
+    'A leader learns that a slot was decided in a higher ballot, but keeps leading and announces that the slot ' +
+      'is decided. Its followers then execute its own proposal, which lost.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader keeps leading after a snapshot has replaced its own proposals, and reports these proposals as decided.',
+    'A leader receives a snapshot of slots that another leader has won, but keeps leading and announces that ' +
+      'they are decided. Its followers then execute its own proposals, which lost.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -247,7 +260,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'When a slot is decided, a replica applies the value that it accepted, even if that value is from another ballot.',
+    'When a slot is decided, a replica applies whichever value it has accepted there, even from a ballot that ' +
+      'lost.',
   ),
   'applies-over-holes': describeLogBug(
     'total-order',
@@ -255,7 +269,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'remembers-last-sequence': describeLogBug(
     'executed-once',
-    'Replicas remember only the last sequence number of a client, so a command that is overtaken is never executed.',
+    'Replicas remember only the highest command number of each client. If command 2 arrives before command 1, ' +
+      'they take command 1 for a duplicate and never execute it.',
   ),
   'executes-again': describeLogBug(
     'executed-once',
@@ -263,11 +278,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'reads-below-decided': describeLogBug(
     'linearizability',
-    'A read waits only for the slots that the leader knows are decided, so it may miss a completed write.',
+    'A new leader answers a read before it has finished the slots that it took over. So the read may miss a ' +
+      'write that the previous leader had completed.',
   ),
   'reads-unconfirmed': describeLogBug(
     'linearizability',
-    'A leader does not wait for answers to its heartbeats, so an isolated leader serves stale reads.',
+    'A leader answers reads without waiting for a quorum to confirm that it still leads. So a leader that was ' +
+      'replaced returns outdated values.',
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',
@@ -275,15 +292,17 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'answers-end-once': describeLogBug(
     'progress',
-    'The command that ends a session is answered only once. If the answer is lost, the client waits forever.',
+    'A client that is done ends its session with a last command. Replicas never resend the answer to it, so ' +
+      'the client waits forever if that answer is lost.',
   ),
   'counts-old-members': describeLogBug(
     'membership',
-    'Votes of former members still count, even in slots of later configurations.',
+    'Votes of a removed member still count, even in slots that come after its removal.',
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change takes effect in the very next slot, even if later slots are already in flight.',
+    'A membership change takes effect in the very next slot, even if that slot was already proposed to the old ' +
+      'members.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -291,7 +310,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A replica checks only the cluster id of a sender, so it trusts replicas that have the log of an earlier run.',
+    'A cluster was wiped and began a new log under the same cluster id. Replicas check only this id, so they ' +
+      'take decisions from a replica that still has the old log.',
   ),
 };
 
@@ -300,56 +320,72 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
 export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: BugDescription } = {
   'founds-alone': {
     breaks: 'membership',
-    sentence: 'A proposer or learner treats a configuration as active as soon as a single acceptor has persisted it.',
+    sentence:
+      'A new list of acceptors (a configuration) may be used only once a quorum has stored it. Here, proposers and ' +
+      'learners use it as soon as one acceptor has.',
     known: null,
   },
   'believes-any-table': {
     breaks: 'membership',
-    sentence: 'A learner uses the first configuration that it receives, even if it comes from an earlier run.',
+    sentence:
+      'A learner trusts the first list of acceptors that it receives, even one left over from an earlier run of ' +
+      'the cluster. It then ignores the votes of the real acceptors.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'After the cluster restarts, a proposer mixes acceptors of the old and new run, so old values replace decisions.',
+      'A cluster lost its disks and started afresh, but a proposer adds an acceptor that still has its old votes. ' +
+      'These votes then override new decisions.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
-    sentence: 'A restarted acceptor forgets which configuration is active, and uses one that never took effect.',
+    sentence:
+      'A restarted acceptor forgets which list of acceptors is in use, and follows a list that was only proposed. ' +
+      'Then it may be impossible to elect a leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'An acceptor gives promises to every proposer, even if the proposer uses the configuration of an earlier run.',
+      'An acceptor gives a promise even to a proposer that is left over from an earlier run of the cluster. That ' +
+      'proposer counts on other acceptors, so it may overwrite a chosen value.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'An acceptor reports a decision before the decision is on its disk, so the next leader may miss this decision.',
+      'An acceptor tells a new leader that a slot is decided before it has stored this fact. The leader skips the ' +
+      'slot, so if the acceptor restarts, the decision may never be learned.',
     known: null,
   },
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'If a proposer runs as two processes, each counts promises meant for the other, so both lead in one ballot.',
+      'A proposer was started twice with the same id. Each process also counts the promises given to the other, so ' +
+      'both lead with the same ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
-    sentence: 'A proposer ignores the rounds reported by non-voting acceptors, so it uses the same ballot twice.',
+    sentence:
+      'A restarted proposer picks its round without regard to acceptors that it does not know as members. If only ' +
+      'they have seen its last ballot, it uses that ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
-    sentence: 'A learner counts every vote in a ballot, even a vote whose digest (hash) is that of a different value.',
+    sentence:
+      'Votes name their value only by a hash. A learner does not check this hash, so it counts votes for one value ' +
+      'as votes for another.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
-    sentence: 'If the same value was submitted twice and both copies are in one slot, a learner prints it only once.',
+    sentence:
+      'A value that is submitted twice must be printed twice. But if both copies are batched into one slot, a ' +
+      'learner prints only one.',
     known: null,
   },
 };

@@ -73,6 +73,10 @@ const networkGroupsIn = (text: string): string =>
 
 type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly string[]) => string];
 
+/** Begins a sentence about one message. `words` are the first words of the message, and may be empty. */
+const messageWords = (from = '', to = '', words = ''): string =>
+  `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} to ${to}`;
+
 /** The commands of scenarios, with a sentence for each. The first pattern that matches is used. */
 const commandPatterns: readonly CommandPattern[] = [
   [/^cluster friends=(\S+).*$/, (friends = '') => `${formatList(friends.split(','))} begin.`],
@@ -90,7 +94,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node}'s own ${message} arrives.`],
   [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives ${from}'s ${message}.`],
   [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],
-  [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `A message from ${from} to ${to} is lost: ${message}.`],
+  [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
   [/^wait ([\d.]+)s$/, (seconds) => `${seconds} s pass.`],
   [/^crash (\S+)$/, (node) => `${node} crashes.`],
   [/^crash (\S+) written$/, (node) => `${node} crashes after all its writes have reached the disk.`],
@@ -103,7 +107,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^heal$/, () => 'The partition is healed.'],
   [/^cut (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} is cut: messages on it are lost.`],
   [/^mend (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} works again.`],
-  [/^duplicate (\S+)->(\S+)(.*)$/, (from, to, message) => `A message from ${from} to ${to} is duplicated:${message}.`],
+  [/^duplicate (\S+)->(\S+)(.*)$/, (from, to, message) => `${messageWords(from, to, message)} is duplicated.`],
   [/^inject (\S+)->(\S+) (.+)$/, (from, to, message) => `A forged message from ${from} to ${to}: ${message}.`],
   [/^submit (\S+) value=(.+)$/, (client, value) => `${client} submits "${value}".`],
   [/^campaign (\S+)$/, (node) => `${node} tries to become the leader.`],
@@ -112,17 +116,26 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^open-decree (\S+)$/, (decree) => `Decree ${decree} begins.`],
   [/^found (\S+) with (.+)$/, (node, others) => `${node} forms a cluster with ${others}.`],
   [/^start (\S+) again$/, (node) => `A second process starts as ${node}.`],
-  [/^crash (\S+) .+$/, (node) => `${node} will crash at a planned point.`],
+  [/^crash (\S+) .+$/, (node) => `${node} is now set to crash later, in the middle of one of its steps.`],
   [/^spare (\S+)$/, (node) => `The planned crash of ${node} is cancelled.`],
   [/^hold-disk (\S+)$/, (node) => `The disk of ${node} stalls: writes have to wait.`],
   [/^sync (\S+)$/, (node) => `The disk of ${node} completes its pending writes.`],
   [/^lie (\S+)$/, (node) => `The disk of ${node} lies: it confirms writes that it has not stored.`],
-  [/^honest (\S+)$/, (node) => `The disk of ${node} is honest again.`],
+  [/^honest (\S+)$/, (node) => `The disk of ${node} works again: it stores every write that it confirms.`],
   [/^hold nothing$/, () => 'New messages are no longer held back.'],
   [/^hold (.+)$/, (messages) => `From now on, these messages are held back: ${messages}.`],
-  [/^release (\S+)->(\S+) (.+)$/, (from, to, message) => `${to} receives the held ${message} from ${from}.`],
-  [/^discard (\S+)->(\S+) (.+)$/, (from, to, message) => `The held ${message} from ${from} to ${to} is lost.`],
-  [/^copy (\S+)->(\S+) (.+)$/, (from, to, message) => `${to} receives a copy of the held ${message} from ${from}.`],
+  [
+    /^release (\S+)->(\S+) (.+)$/,
+    (from, to, message) => `${messageWords(from, to, message)} was held back, and now arrives.`,
+  ],
+  [
+    /^discard (\S+)->(\S+) (.+)$/,
+    (from, to, message) => `${messageWords(from, to, message)} was held back, and is now lost.`,
+  ],
+  [
+    /^copy (\S+)->(\S+) (.+)$/,
+    (from, to, message) => `${messageWords(from, to, message)} is still held back, but a copy arrives.`,
+  ],
 ];
 
 /**

@@ -68,7 +68,8 @@ export function createProtocolMachine(
     step(input) {
       try {
         const returned = call(input) ?? [];
-        if (!Array.isArray(returned)) return [brokenRule(`${functionOf(input)} must return an array of effects`)];
+        if (!Array.isArray(returned))
+          return [brokenRule(`${functionOf(input)} must return an array of effects (actions), such as [{ send, to }]`)];
         return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
@@ -101,7 +102,9 @@ const savedRecord = (data: unknown): PersistRecord => ({
   records: [{ type: 'log-snapshot', slot: 0 as Slot, digest: 0, text: JSON.stringify(data) ?? 'null' }],
 });
 
-const expectedEffect = 'expected an effect: { send, to }, { timer, afterMs }, { save }, { decide } or { log }';
+const expectedEffect =
+  'expected an effect (an action for the node) of the form ' +
+  '{ send, to }, { timer, afterMs }, { save }, { decide } or { log }';
 
 function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timerNames: string[]): Effect {
   const given = (typeof effect === 'object' && effect !== null ? effect : {}) as { readonly [name: string]: unknown };

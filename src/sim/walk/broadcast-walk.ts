@@ -64,10 +64,11 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
         !isToFew || message.type !== 'acceptor-probe' || message.configuration === null || few.includes(to);
       walk.deliverAll({ isDelivered: isHeard });
     }
-    const cutOff = far.length === 0 ? '' : ` without ${processNamesOf(far)}`;
-    const reached = isToFew ? `, and can send its configuration only to ${processNamesOf(few)}` : '';
+    const cutOff = far.length === 0 ? '' : `, but is cut off from ${processNamesOf(far)}`;
+    const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
+    const reached = isToFew ? `; if it sends out a list of the voting acceptors, ${receivers} can receive it` : '';
     const state = isWiped ? 'has lost its disk' : 'is running';
-    walk.stepDescriptions.push(`${node.name} looks for acceptors${cutOff}${reached}; ${each.name} ${state}`);
+    walk.stepDescriptions.push(`${each.name} ${state}; ${node.name} asks which acceptors are up${cutOff}${reached}`);
   }
 }
 
@@ -376,13 +377,18 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
     walk.setConnectivity((from, to) => some.includes(from) || some.includes(to));
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
-  walk.stepDescriptions.push(`${leader.name} adds ${processNamesOf(late)}, but ${behind.name} misses the change`);
+  walk.stepDescriptions.push(
+    `${leader.name} adds ${processNamesOf(late)} to the voting acceptors, but ${behind.name} misses the change`,
+  );
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
   cut([...gone, ...late]);
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
-  walk.stepDescriptions.push(`${leader.name} and the added acceptors restart; ${behind.name} answers first`);
+  walk.stepDescriptions.push(
+    `${leader.name} restarts, as do the acceptors that it has just added; ` +
+      `it asks which acceptors are up, and ${behind.name} answers first`,
+  );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
     walk.deliverAll();
@@ -409,7 +415,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} adds ${late.name}, but only ${heard.name} learns of the change; then ${late.name} loses its disk`,
+    `${leader.name} adds ${late.name} to the voting acceptors, but only ${heard.name} learns of the change; ` +
+      `then ${late.name} loses its disk`,
   );
 };
 

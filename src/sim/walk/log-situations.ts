@@ -48,7 +48,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
   walk.stepDescriptions.push(
-    `${leader.name} leads while ${away.name} is cut off; ${away.name} catches up, and both restart`,
+    `${leader.name} leads while ${away.name} is cut off; ${away.name} then fetches the decisions that it missed; ` +
+      `finally ${leader.name} and ${away.name} restart`,
   );
   return true;
 }
@@ -92,13 +93,16 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [behind, ...strangers].includes(from) || [behind, ...strangers].includes(to));
   lead();
   walk.stepDescriptions.push(
-    `${processNamesOf(members)} start a new log, and ${processNamesOf(strangers)} still have the old one`,
+    `${processNamesOf(members)} lose their disks and start a new log; ` +
+      `the old log is still on ${processNamesOf(strangers)}`,
   );
   const far = members.filter((node) => node !== behind);
   walk.setConnectivity((from, to) => far.includes(from) !== far.includes(to));
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
-  walk.stepDescriptions.push(`${behind.name} is cut off from ${processNamesOf(far)}, and asks for decisions`);
+  walk.stepDescriptions.push(
+    `${behind.name} is cut off from ${processNamesOf(far)}, so it asks replicas of the old log for decisions`,
+  );
   return true;
 }
 
@@ -140,8 +144,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, then ${next.name} takes over; ${reader.name} sends a read to ${node.name}, ` +
-      'which then receives delayed replies to an old heartbeat',
+    `${node.name} leads until it is cut off and ${next.name} takes over; ` +
+      `${reader.name} sends a read to ${node.name}; ` +
+      `only now does ${node.name} get the replies to a heartbeat that it sent while it was the leader`,
   );
   return true;
 }
@@ -272,9 +277,9 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads, asks ${next.name} for decisions, restarts and campaigns again; ` +
-      `meanwhile ${next.name} leads the other replicas; ` +
-      `${node.name} receives the decisions before the promises of ${friend.name} and ${voter.name}`,
+    `the leader ${node.name} asks ${next.name} for missed decisions, but restarts before the answer comes; ` +
+      `while it tries to be elected again, ${next.name} takes over; ` +
+      `${node.name} now gets the late answer first, and then the promises of ${friend.name} and ${voter.name}`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

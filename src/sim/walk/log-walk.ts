@@ -58,7 +58,8 @@ export const electLeader: LogWalkStep = (logWalk, node) => {
       ? ['heartbeat']
       : [];
   walk.deliverAll({ lostTypes, isDelivered: (inFlight) => !isOfOthers(inFlight) });
-  return `${node.name} campaigns and reaches ${processNamesOf(voters)}${walk.isLeader(node) ? ': it leads' : ''}`;
+  const result = walk.isLeader(node) ? ', and now leads' : '';
+  return `${node.name} tries to become the leader while connected to ${processNamesOf(voters)}${result}`;
 };
 
 const requestNextOperation: LogWalkStep = (logWalk, node) => requestOperation(logWalk, node, nextOperation(logWalk));
@@ -87,7 +88,8 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
     lostTypes,
     isDelivered: ({ message, to }) => message.type !== 'slot-accept' || to === node || heard.includes(to),
   });
-  return `${client.name} asks ${node.name} for "${operation}"; the proposal can reach ${processNamesOf(heard)}`;
+  const receivers = processNamesOf([node, ...heard]);
+  return `${client.name} sends "${operation}" to ${node.name}; accept messages are delivered only to ${receivers}`;
 }
 
 /** Picks no replica, one, or all that are reachable. */
@@ -230,7 +232,10 @@ function decideOnStoppingReplicas(
     walk.deliverAll({ isDelivered: (inFlight) => !isOfPast(inFlight) });
   }
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
-  walk.stepDescriptions.push(`${leader.name} leads, and only ${processNamesOf(gone)} can know the last decisions`);
+  const detail = isTold
+    ? `without the votes of ${processNamesOf(gone)}, which can fetch the decisions afterwards`
+    : 'but its heartbeats, which would announce the decisions, are lost';
+  walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 
 /**
@@ -262,9 +267,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
       walk.chanceOneIn(2) ? requestNextOperation(logWalk, leader) : null,
       walk.chanceOneIn(3) ? sendHeartbeat(logWalk, leader) : null,
     ];
-    walk.stepDescriptions.push(
-      `only ${processNamesOf(side)} can reach each other; ${told.filter((words) => words !== null).join('; ')}`,
-    );
+    const actions = told.filter((words) => words !== null).join('; then ');
+    walk.stepDescriptions.push(`${processNamesOf(side)} can reach only each other; ${actions}`);
   }
 }
 
@@ -283,7 +287,7 @@ const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node)
   clientsWithoutSession.add(client);
   walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value: 'end-session', proposer: node.node });
   walk.deliverAll({ lostTypes: walk.chanceOneIn(2) ? ['client-reply'] : [] });
-  return `${client.name} asks ${node.name} to end its session`;
+  return `${client.name} tells ${node.name} that it has no more requests, which ends its client session`;
 };
 
 const slowDownDisk: LogWalkStep = (_, node) => {

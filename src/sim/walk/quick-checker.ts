@@ -103,8 +103,8 @@ export class QuickChecker {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
-      const text = `a replica restarts at slot ${applied}, but had already executed all slots below`;
-      if (applied < claimed) return { text: `${text} ${claimed}`, slot: applied };
+      const text = `a replica had reported every slot below ${claimed} as executed, but lost this one in a restart`;
+      if (applied < claimed) return { text, slot: applied };
     }
     for (const effect of effects) {
       if (effect.type !== 'send' || effect.message.type !== 'replica-status') continue;
@@ -141,7 +141,7 @@ export class QuickChecker {
               this.#histories,
               effect.decree,
               effect.history,
-              'the history of a snapshot differs from the log',
+              'a snapshot was made from other commands than those in the log',
             );
       case 'configured':
         return this.#checkConfiguration(effect.configuration);
@@ -154,7 +154,8 @@ export class QuickChecker {
         return this.#recordResponse(effect);
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
-        const text = `a read sees only the slots below ${effect.index}, but should see those below ${floor}`;
+        const missed = `a completed command in slot ${floor - 1}`;
+        const text = `a read sees only the slots below ${effect.index}, and misses ${missed}`;
         return effect.index < floor ? { text, slot: effect.index } : null;
       }
       case 'send': {
@@ -213,7 +214,7 @@ export class QuickChecker {
     const name = `${node}.${incarnation}`;
     const known = this.#leaders.get(text) ?? name;
     this.#leaders.set(text, known);
-    return known === name ? null : { text: `two processes lead at ballot ${this.#ballotText(ballot)}`, slot: null };
+    return known === name ? null : { text: `two leaders have the same ballot ${this.#ballotText(ballot)}`, slot: null };
   }
 
   #checkProposal({ node, incarnation }: StepRecord, slot: Slot, proposal: Proposal): FindingInStep | null {
@@ -226,7 +227,9 @@ export class QuickChecker {
     }
     if (facts.chosenProposal?.value !== value && facts.processesWithDecision.has(`${node}.${incarnation}`)) {
       return {
-        text: `a node proposes a value at ballot ${this.#ballotText(ballot)}, but knows that another value is decided`,
+        text:
+          `a node proposes a value at ballot ${this.#ballotText(ballot)}, ` +
+          'although it knows that another value is decided',
         slot,
       };
     }
@@ -245,7 +248,7 @@ export class QuickChecker {
       const chosen = slot < decided ? this.#slots.get(slot)?.chosenProposal : null;
       if (chosen && chosen.value !== value) {
         return {
-          text: `a node reports a decision at ballot ${this.#ballotText(ballot)}, but another value was decided`,
+          text: `the leader of ballot ${this.#ballotText(ballot)} reports its value as decided, but another was chosen`,
           slot,
         };
       }
@@ -300,7 +303,8 @@ export class QuickChecker {
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;
-      if (known !== disks) return { text: `two configurations have the number ${number}`, slot: null };
+      if (known !== disks)
+        return { text: `nodes disagree about who the members are in version ${number} of the member list`, slot: null };
       this.#configurations.set(number, disks);
     }
     for (const { disk } of members) this.#voters?.add(disk);

@@ -258,7 +258,8 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     submitMore: isFirstRun ? () => submitFromAllClients(broadcastWalk) : null,
     findProblem: () => {
       const node = seating.findRunningNonMember();
-      return node === null ? null : `${labelOf(preset.configuration, node)} is running, but was not made a member`;
+      if (node === null) return null;
+      return `${labelOf(preset.configuration, node)} is running, but no proposer has added it to the voting acceptors`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,

@@ -19,7 +19,8 @@ export function hostedSentences(record: StepRecord, label: NodeLabel): readonly 
 function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
   switch (effect.type) {
     case 'print':
-      if (effect.text.startsWith(brokenInvariantPrefix)) return warning(effect.text);
+      if (effect.text.startsWith(brokenInvariantPrefix))
+        return warning(`breaks a rule: ${effect.text.slice(brokenInvariantPrefix.length)}`);
       return effect.isStray
         ? warning(`prints a line that is not a message: "${effect.text}"`)
         : info(`| ${effect.text}`);

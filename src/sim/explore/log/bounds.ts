@@ -63,7 +63,7 @@ export const operationOf = (leader: number, sequence: number): string =>
 export const commandOf = (leader: number, sequence: number): string =>
   formatCommand({ session: leader + 1, sequence, acknowledgedUpTo: 0, operation: operationOf(leader, sequence) });
 
-/** Example: "5 replicas, 2 of them leaders, 1 slot, ballots to round 1, 1 catch-up, no crashes". */
+/** Example: "5 replicas, 2 of them may lead, 1 slot, ballots up to round 1, 1 request for missed decisions, ...". */
 export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, crashes }: LogBounds): string {
   const some = (count: number, noun: string, nouns = `${noun}s`): string =>
     count === 0 ? `no ${nouns}` : count === 1 ? `1 ${noun}` : `${count} ${nouns}`;
@@ -71,8 +71,8 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     formatQuantity(replicas, 'replica'),
     `${leaders} of them may lead`,
     formatQuantity(slots, 'slot'),
-    `ballots to round ${rounds}`,
-    some(catchUps, 'catch-up'),
+    `ballots up to round ${rounds}`,
+    `${some(catchUps, 'request')} for missed decisions`,
     some(crashes, 'crash', 'crashes'),
     'messages may arrive any number of times, or never',
   ].join(', ');

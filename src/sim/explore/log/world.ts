@@ -265,16 +265,17 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
   for (const [place, value] of (all[who]?.executedValues ?? []).entries()) {
     const slot = decreeNumber(place);
     const holding = all.filter(({ acceptedProposals }) => acceptedProposals.get(slot)?.value === value).length;
-    const what = `r${who} executes ${batchWords(value)} in slot ${slot}`;
+    const what = `r${who} executes "${batchWords(value)}" in slot ${slot}`;
     const other = all.findIndex(({ executedValues }) => (executedValues[slot] ?? value) !== value);
     if (other >= 0) {
-      const text = `${what}, r${other} ${batchWords(all[other]?.executedValues[slot] ?? '')}`;
+      const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
     // A chosen value was accepted by a quorum. Higher ballots can only propose the same value again, so that quorum
     // must still hold the value now.
     if (holding >= phase2) continue;
-    const text = `${what}, but ${formatQuantity(holding, 'acceptor')} accepted it, and a quorum needs ${phase2}`;
+    const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
+    const text = `${what}, but ${voters} accepted it, and a quorum needs ${phase2}`;
     findings.push({ property: 'learned-means-chosen', text });
   }
   return findings;

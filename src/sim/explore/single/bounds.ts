@@ -52,7 +52,7 @@ export function clusterLayoutFor({ proposers, acceptors, learners }: SingleDecre
   };
 }
 
-/** Example: "2 proposers, 3 acceptors, 1 learner, ballots to round 1, no duplicates, 1 crash, no retransmissions". */
+/** Example: "2 proposers, 3 acceptors, 1 learner, ballots up to round 1, no duplicates, 1 crash, ...". */
 export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const { proposers, acceptors, learners, rounds, duplicates, crashes, timers, loss } = bounds;
   const some = (count: number, noun: string): string => (count === 0 ? `no ${noun}s` : formatQuantity(count, noun));
@@ -62,11 +62,11 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     some(proposers, 'proposer'),
     some(acceptors, 'acceptor'),
     some(learners, 'learner'),
-    `ballots to round ${rounds}`,
+    `ballots up to round ${rounds}`,
     duplicates === 'any' ? 'messages may arrive any number of times' : some(duplicates, 'duplicate'),
     crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
     repetitions,
-    `messages may be lost${loss ? ', and each loss counts as a step' : ''}`,
+    `messages may be lost${loss ? ' (dropped explicitly, not just left undelivered)' : ''}`,
   ].join(', ');
 }
 

@@ -122,7 +122,7 @@ function historyAfterSend(
   if (message.type === 'accept') return { ...facts, proposals: withProposal(facts.proposals, message.proposal) };
   if (message.type === 'accepted') {
     if (!facts.votes.some((vote) => isSameProposal(vote, message.proposal))) {
-      const text = `votes for ${formatProposal(message.proposal, ballotText)} without having accepted it`;
+      const text = `replies "accepted" to ${formatProposal(message.proposal, ballotText)}, but has not stored it`;
       findings.push({ property: 'accept-respects-promise', text });
     }
     return facts;
@@ -135,7 +135,8 @@ function historyAfterSend(
     const [report, held] = [message.accepted, last].map((each) =>
       each === null ? 'nothing' : formatProposal(each, ballotText),
     );
-    findings.push({ property: 'safe-at', text: `reports ${report} in its promise, although it accepted ${held}` });
+    const text = `reports ${report} in its promise, although it accepted ${held}, so an unsafe value may be proposed`;
+    findings.push({ property: 'safe-at', text });
   }
   return historyAfterPromise(facts, message.ballot, findings, ballotText);
 }
@@ -257,8 +258,9 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       // promised the proposal's ballot, since that quorum can no longer vote in them.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
-      const what = `${labelOf(configuration, node)} proposes ${formatProposal(proposal, ballotText)}`;
-      const text = `${what}, which is not safe at that ballot`;
+      const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;
+      const risk = 'no quorum has ruled out that another value is chosen at a lower ballot';
+      const text = `${labelOf(configuration, node)} proposes ${what}, although ${risk}`;
       return { property: 'safe-at', text };
     }
   }
@@ -280,7 +282,8 @@ function checkChosenMeansQuorum(
       if (votes >= phase2) continue;
       const isProposer = configuration.proposers.includes(node);
       const what = `${labelOf(configuration, node)} treats ${formatProposal(decision, ballotText)} as chosen`;
-      const text = `${what}, but ${formatQuantity(votes, 'acceptor')} accepted it, and a quorum needs ${phase2}`;
+      const voters = votes === 0 ? 'no acceptor' : `only ${formatQuantity(votes, 'acceptor')}`;
+      const text = `${what}, but ${voters} accepted it, and a quorum needs ${phase2}`;
       return { property: isProposer ? 'chosen-means-quorum' : 'learned-means-chosen', text };
     }
   }
