@@ -135,8 +135,11 @@ export type Notice = {
 /** A search through a long run, or an export of it. `progress` is the finished part, from 0 to 1. */
 type BackgroundSearch = { readonly id: number; readonly text: string; readonly progress: number };
 
-/** A change by this dashboard that the user can undo. `text` describes it in the footer. */
-export type UndoableChange =
+/**
+ * A change by this dashboard that the user can undo. `text` describes it in the footer. `undoneText` is the notice
+ * after it is undone; the default is "Undone: " and `text`.
+ */
+export type UndoableChange = { readonly undoneText?: string } & (
   | { readonly type: 'network'; readonly text: string; readonly before: NetworkFaults; readonly after: NetworkFaults }
   | {
       readonly type: 'within';
@@ -145,7 +148,8 @@ export type UndoableChange =
       readonly before: NodeFault;
       readonly after: NodeFault;
     }
-  | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId };
+  | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId }
+);
 
 /**
  * Network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults` lists the

@@ -56,7 +56,7 @@ test('programs of the course are shown with their checks, killed, cut off and gi
     terminal.press(':cut l2 -> p1\r');
     await terminal.until(/cut/);
     terminal.press('p');
-    await terminal.until(/a new client will read it from its standard input/);
+    await terminal.until(/a new client is started with this line as its input/);
     terminal.press('by hand\r');
     await terminal.until(/c3 +up .*1 given/);
     await terminal.until(/201 of 201 values learned/);

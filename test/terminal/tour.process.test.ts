@@ -66,7 +66,7 @@ test('a challenge that asks for a rule says whether it is the right one', async 
   const said: string[] = [];
   for (const answer of ['1', '2', '3']) {
     terminal.press(`:answer ${answer}\r`);
-    await terminal.until(new RegExp(`${answer} is wrong\\. Keep playing, then try again|It is rule ${answer}`));
+    await terminal.until(new RegExp(`${answer} is wrong\\. Keep playing, then try again|It is bug ${answer}`));
     if (!terminal.screen().join('\n').includes(`${answer} is wrong`)) break;
     said.push(answer);
   }

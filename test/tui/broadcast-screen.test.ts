@@ -69,7 +69,7 @@ describe('a screen of an atomic broadcast', () => {
     for (const rows of [20, 24]) {
       const screen = screenOf(stateAt(80, rows), counted, factsOf(counted));
       expect(screen).toHaveLength(rows);
-      expect(screen.join('\n')).toContain('learner output is not recorded at this trace level');
+      expect(screen.join('\n')).toContain("the learners' output is not recorded; start the run with --set trace=steps");
     }
   });
 
@@ -93,10 +93,10 @@ function pageText(selected: typeof c1, feed = whole): string {
 
 describe('the page of a node', () => {
   test('says what its role has to say', () => {
-    expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are decided/);
+    expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are confirmed as decided/);
     expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
-      /votes +counted: this acceptor is a member of the run\nmembers +a1 a2 a3; any 2 are a quorum/,
+      /votes +counted: this acceptor is on the list of members\nmembers +a1 a2 a3; any 2 are a quorum/,
     );
     expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +nothing/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');

@@ -113,7 +113,7 @@ describe('keys', () => {
     const rowsOf = (state: State): string => listRows(state, seen(state, recorded)).join('\n');
     for (const [key, heading] of [
       ['B', 'No fault is in force at event'],
-      ['h', 'Nothing is held at event'],
+      ['h', 'No messages were being held at the time of event'],
     ] as const) {
       const opened = press1(at(100), key, recorded).state;
       expect(rowsOf(opened)).toContain(`${heading} 100`);

@@ -93,6 +93,6 @@ test('only programs that run are asked to be killed, and the diagram offers what
   expect(screenOf(drawn, feed, facts).join('\n')).toContain('f filter, such as n0 or text from a message');
   const warnings = press(drawn, facts, 'e').state;
   expect(screenOf(warnings, feed, facts).join('\n')).toContain(
-    'no row at level warning or above; press e to change it',
+    'no row is a warning or an error; press e to change what is shown',
   );
 });

@@ -70,13 +70,13 @@ describe('the table of keys', () => {
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
     ['propose', /^propose a /],
-    ['deliver', /^deliver the selected message|^play the next step of the scenario; .* deliver the selected message/],
+    ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers a message/],
     ['deliver all', /^deliver all (?:held|messages of this type)/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],
     ['undo', /^undo the last/],
-    ['diagram', /^replace the (?:log|story) with a diagram of who sends what to whom/],
-    ['why', /^show why this/],
+    ['diagram', /^replace the (?:log|Story pane) with a diagram of who sends what to whom/],
+    ['why', /^show the promises and votes/],
     ['home', /^go home/],
     ['begin again', /^end this run and start it again|^start over/],
   ])('%s has the same key in a run, in its lists and in the playground', (_name, label) => {
@@ -100,7 +100,9 @@ describe('the help', () => {
 
   test.each(['home', 'run', 'play'] as const)('lists each key of the %s once', (screen) => {
     const own = bindingsInScopes([screen, 'everywhere']).flatMap(({ label }) => label ?? []);
-    const keys = helpLines('', screen).flatMap((line) => (own.includes(line.text) ? line.keys.split(', ') : []));
+    const keys = helpLines('', screen).flatMap((line) =>
+      own.includes(line.text) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
+    );
     expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
   });
 

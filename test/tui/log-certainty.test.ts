@@ -38,7 +38,7 @@ describe('why a slot was decided', () => {
   });
 
   test.each([
-    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'c4 does not execute slots. Press 4'],
+    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'c4 keeps no log. Press 4'],
     ['nobody', stateAt(100, 30), ['y'], 'No node is selected. Press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);
@@ -77,7 +77,7 @@ test('a slot that is held in a snapshot alone is no hole', () => {
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
   expect(page === null ? '' : plainPageText(page)).toContain(
-    'decided before this dashboard attached: a snapshot contains it',
+    'decided before this dashboard attached: a snapshot contains this slot',
   );
 });
 
@@ -110,11 +110,11 @@ test('what a trace level cannot show is called not checked', () => {
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
     return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
   };
-  expect(pageAt('steps')).toMatch(/not checked +bank-total \(not possible with this trace level or app\)$/m);
+  expect(pageAt('steps')).toMatch(/not checked +bank-total\. These checks need a more detailed recording/);
   expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.* \(not possible with this trace level or app\)/,
+    /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a more detailed recording/,
   );
   expect(pageAt('counters')).toMatch(
-    /^ +not checked [\s\S]*checked +nothing: trace level "counters" records too little/,
+    /^ +not checked [\s\S]*checked +nothing: with the setting trace=counters, the run records too little/,
   );
 });

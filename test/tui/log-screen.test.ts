@@ -177,9 +177,9 @@ describe('an operation', () => {
 
   test.each([
     ['', /^Type an operation: put KEY VALUE; get KEY/],
-    ['pt x 1', /^"pt" is not an operation of kv/],
+    ['pt x 1', /^"pt" is not an operation of this application \(kv\)/],
     ['put x', /^Write it like this: put KEY VALUE/],
-    ['say hello', /^"say" is not an operation of kv/],
+    ['say hello', /^"say" is not an operation of this application \(kv\)/],
     ['members add 9', /^There is no replica 9 in this cluster. Its replicas are 0, 1, 2, 3\.$/],
     ['members remove 0', /^Node 0 is not a member. The members are 1, 2, 3\.$/],
     ['members grow', /^Expected "members" and then one or more of "add NODE"/],
@@ -305,7 +305,11 @@ describe('a load', () => {
     ['load r1', 'r1 is not a client: only clients can generate load.'],
     ['load 0', 'The number of pending operations per client must be 1 to 10000, not 0.'],
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
-    ['load much', '"much" is not understood: write a load as load [100] [64b] [20%] [CLIENT] or load off.'],
+    [
+      'load much',
+      '"much" is not understood. For example, "load 100 64b 20% c3" makes client c3 keep 100 operations pending, ' +
+        'of 64 bytes each, with 20% reads. Each part is optional. "load off" stops the load.',
+    ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);
   });

@@ -75,7 +75,7 @@ test('a log without a line says what hides them all', async () => {
     const state = stateAt(80, 24);
     return screenOf({ ...state, eventLog: { ...state.eventLog, ...log } }, feed).join('\n');
   };
-  expect(said({ level: 'error' })).toContain('no line at level error; press e to change it');
+  expect(said({ level: 'error' })).toContain('no line is an error; press e to change what is shown');
   expect(said({ filter: 'no such text' })).toContain('no line contains "no such text"; Esc clears the filter');
   expect(said({})).not.toMatch(/; (?:press e to change|Esc clears)/);
 });
@@ -111,7 +111,7 @@ test('the hint of the input line wraps', async () => {
   const feed = await feedAt('replicas', 12_000);
   const rows = screenOf(press(stateAt(80, 24), factsOf(feed), 'p').state, feed);
   expect(rows).toHaveLength(24);
-  expect(joined(rows.slice(-2))).toMatch(/^put KEY VALUE;.* quorums 2\+2$/);
+  expect(joined(rows.slice(-2))).toMatch(/^put KEY VALUE;.* \[quorums 2\+2\]$/);
 });
 
 test('a lost quorum is named in a header of any height', async () => {

@@ -241,7 +241,7 @@ describe('the command line', () => {
     expect(typedState('q').overlay).toMatchObject({ text: 'End 19 processes and quit?' });
     expect(typedState('quit').overlay).toMatchObject({ text: 'End 19 processes and quit?' });
     expect(typedState('again').overlay).toMatchObject({ text: 'End 19 processes and start run2 again?' });
-    expect(typedState('presets').overlay).toMatchObject({ text: 'End 19 processes and go home?' });
+    expect(typedState('presets').overlay).toMatchObject({ text: 'End 19 processes and go to the home screen?' });
     expect(typedState('search l7').eventLog.search).toBe('l7');
     expect(typedState('filter a4').eventLog.filter).toBe('a4');
     expect(typedState('level error').eventLog.level).toBe('error');

@@ -27,7 +27,7 @@ test('every fault that is typed is in force, and each U takes the latest away', 
   ];
   for (const text of typed) run.command(text);
   expect(inForce(run)).toEqual(typed.slice(0, 5));
-  expect(run.press('U').notice).toBe('Undone: p1 was resumed.');
+  expect(run.press('U').notice).toBe('Resumed p1, to undo the pause.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
   expect(run.press('U').notice).toMatch(/^Undone: a4 will crash at its next accept/);
@@ -57,11 +57,11 @@ test('whatever was done to the network, as many undos lead back to the beginning
 test('a node that was killed here is brought back, unless somebody did so already', () => {
   const run = new FaultyRun();
   run.command('kill a2');
-  expect(run.press('U').notice).toBe('Undone: a2 was restarted from its disk.');
+  expect(run.press('U').notice).toBe('Restarted a2 from its disk, to undo the kill.');
   expect(run.requests.at(-1)).toEqual({ type: 'restart', node: a2, wipe: false });
   run.command('kill a3');
   run.fromElsewhere({ type: 'restart', node: a3, wipe: false });
-  expect(run.press('U').notice).toBe('Nothing to undo: a3 is running.');
+  expect(run.press('U').notice).toBe('Nothing to undo: a3 is already running again.');
 });
 
 describe('what somebody else does meanwhile', () => {

@@ -119,7 +119,9 @@ test('a search goes back line by line beyond what is held, to the first one, and
     if (!isOver()) found.push(store.panes.eventLog.chosen?.id);
   }
   expect(found).toEqual(expected.map(({ id }) => id).reverse());
-  expect(store.state.notice?.text).toBe('"pre-empted" was not found above, in the whole run.');
+  expect(store.state.notice?.text).toBe(
+    '"pre-empted" was not found above. The search went back to the start of the run.',
+  );
   expect(store.facts.viewedEvent?.event).toBeLessThanOrEqual(expected[logLinesMax]?.event ?? records.length);
   await press('N');
   expect(store.panes.eventLog.chosen?.id).toBe(expected[1]?.id);
@@ -170,7 +172,9 @@ describe.each([
       return found;
     };
     expect(await all('n')).toEqual(expected.map(({ id }) => id).reverse());
-    expect(store.state.notice?.text).toBe(`"${words}" was not found above, in the whole run.`);
+    expect(store.state.notice?.text).toBe(
+      `"${words}" was not found above. The search went back to the start of the run.`,
+    );
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });
 

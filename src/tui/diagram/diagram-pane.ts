@@ -234,7 +234,7 @@ function rowDetails(row: DiagramRow, options: DiagramPaneOptions, diagramNames: 
   const { facts, width, rows, glyphs } = options;
   const room = detailRows(rows);
   if (room === 0) return [];
-  const rightText = `Enter: ${options.state.screen === 'play' ? 'rewind' : 'jump'} to this time, y: why`;
+  const rightText = `Enter: ${options.state.screen === 'play' ? 'rewind' : 'jump'} to this time, y: explain decision`;
   const name = `Event ${row.event}`;
   const title = titleRow({ name, focused: false, parts: [], rightText, width, glyphs });
   const lesson = facts.selectedRow?.explanation ?? [];

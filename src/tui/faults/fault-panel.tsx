@@ -292,7 +292,8 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
     rows: wrapText(text, columns - 2).map((row) => <Line key={row} text={row} />),
     isChosen: false,
   });
-  if (facts.viewedEvent?.isPast === true) return [plainLine(`Nothing is held at event ${facts.viewedEvent.event}.`)];
+  if (facts.viewedEvent?.isPast === true)
+    return [plainLine(`No messages were being held at the time of event ${facts.viewedEvent.event}.`)];
   const hold = faultKinds.find(({ name }) => name === 'hold');
   return [
     'Nothing is held.',

@@ -126,7 +126,13 @@ export function removeFault(state: State, facts: RunFacts, fault: Fault): Screen
   if (isNodeFault(fault)) return setNodeFault(facts, { ...inactiveFaultOf(fault.type), node: fault.node });
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
   const before = expectedNetworkFaults(state, facts);
-  return setNetworkFaults(before, withoutNetworkFault(before, fault), `Removed: ${sentence}.`, `removing ${sentence}`);
+  return setNetworkFaults(
+    before,
+    withoutNetworkFault(before, fault),
+    `Removed: ${sentence}.`,
+    `removing ${sentence}`,
+    `This fault is back: ${sentence}.`,
+  );
 }
 
 /** Begins or ends a fault within a node. */
@@ -140,19 +146,21 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
 }
 
 export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
-  const waiting = facts.heldMessages.length === 0 ? '' : ' Some messages are still held: press h to see them.';
+  const waiting =
+    facts.heldMessages.length === 0 ? '' : ' Messages that were held earlier still wait: press h to see them.';
   const done = `All network faults have ended.${waiting}`;
   return setNetworkFaults(
     expectedNetworkFaults(state, facts),
     { rules: [], groups: [] },
     done,
     'the removal of all network faults',
+    'The network faults that you had ended are back.',
   );
 }
 
 /** Reverts a change. Returns null if another user has changed the same fault in the meantime. */
 function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): ScreenCommand | null {
-  const doneText = `Undone: ${deed.text}.`;
+  const doneText = deed.undoneText ?? `Undone: ${deed.text}.`;
   if (deed.type === 'network') {
     const after = undoNetworkFaults(expectedNetworkFaults(state, facts), deed);
     return after === null
@@ -178,9 +186,15 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
 const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 /** Requests these network faults. A request that changes nothing is not added to the undo history. */
-function setNetworkFaults(before: NetworkFaults, after: NetworkFaults, doneText: string, text: string): ScreenCommand {
+function setNetworkFaults(
+  before: NetworkFaults,
+  after: NetworkFaults,
+  doneText: string,
+  text: string,
+  undoneText = `Undone: ${text}.`,
+): ScreenCommand {
   const { rules, groups } = after;
-  const undoableChange: UndoableChange = { type: 'network', text, before, after };
+  const undoableChange: UndoableChange = { type: 'network', text, undoneText, before, after };
   const request = { type: 'faults', rules, groups } as const;
   return {
     type: 'request',
@@ -251,7 +265,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   if (command !== null) return { state: left, commands: [command] };
   const text =
     deed.type === 'end'
-      ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is running.`
+      ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
       : `Cannot undo "${deed.text}": the fault has been changed since you set it.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }

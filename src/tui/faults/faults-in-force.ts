@@ -133,10 +133,9 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
         : `loss ${percentText(effect.ratio)} of ${what}`;
     case 'burst': {
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
-      const figures =
-        `${percentText(enterRatio)} chance per message that a burst starts, ` +
-        `${percentText(leaveRatio)} that it ends`;
-      return `burst loss of ${what}: ${figures}; ${percentText(lossRatio)} loss during a burst`;
+      const chances = `${percentText(enterRatio)} to start a burst, ${percentText(leaveRatio)} to end it`;
+      const lost = lossRatio === 1 ? 'all' : percentText(lossRatio);
+      return `burst loss of ${what}: ${lost} are lost during a burst (chance per message: ${chances})`;
     }
     case 'delay': {
       const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);

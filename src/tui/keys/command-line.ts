@@ -196,6 +196,13 @@ function targetArgument(to: HomeTarget): string | null {
   }
 }
 
+const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
+
+/** Explanations for the forms of commands whose syntax does not explain itself. */
+export const commandNotes: ReadonlyMap<string, string> = new Map([
+  [membersUsage, 'give one or more parts; 2+2 are the quorum sizes of phase 1 and phase 2'],
+]);
+
 /** The syntax of each command, for the hint below the input line. */
 export const commandUsage: readonly string[] = [
   'kill NODE',
@@ -208,7 +215,7 @@ export const commandUsage: readonly string[] = [
   'pace slow|normal|fast|full',
   'propose VALUE [PROPOSER]',
   'propose OPERATION',
-  'members add NODE remove NODE quorums 2+2',
+  membersUsage,
   ...loadUsage,
   'slot 42',
   'slots',
@@ -240,7 +247,8 @@ export function commandUsageFor(text: string): string {
   const typed = text.trimStart();
   const [verb = ''] = typed.split(/\s/);
   const forms = commandUsage.filter((form) => (typed === verb ? form.startsWith(verb) : form.split(' ')[0] === verb));
-  if (forms.length > 0 && forms.length <= 3) return forms.join('; ');
+  const withNote = (form: string): string => (commandNotes.has(form) ? `${form}: ${commandNotes.get(form)}` : form);
+  if (forms.length > 0 && forms.length <= 3) return forms.map(withNote).join('; ');
   return (forms.length === 0 ? commandVerbs : forms.map((form) => form.split(' ')[0])).join(', ');
 }
 

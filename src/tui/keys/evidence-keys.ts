@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'close the evidence and show the run as it was at the selected event',
+        label: 'leave the violation and show the run as it was at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -96,7 +96,9 @@ const mayExplainDecision: Permission = (state, facts) => {
   const violation = violationToExplain(state, facts);
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
-    return decreeOfViolation(violation, facts) === null ? `This violation is not about one ${unit}.` : null;
+    return decreeOfViolation(violation, facts) === null
+      ? `There is no decision to explain: this violation is not about a single ${unit}.`
+      : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
   if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts), state, facts);
@@ -117,7 +119,7 @@ export const certificateKey: KeySection = {
       keys: 'y',
       hint: 'why',
       currentHint: ({ overlay }) => (overlay?.type === 'certificate' ? '' : null),
-      label: 'show why this value was decided (its certificate); select a node, slot or diagram row first',
+      label: 'show the promises and votes that decided a value; select a node, slot or diagram row first',
       effect: showCertificate,
       whyUnavailable: mayExplainDecision,
       comesFirstAfterDecision: true,
@@ -180,7 +182,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'No node is selected. Press 4 to list the slots, then y to explain one.';
   if (node.replica === null)
-    return `${node.label} does not execute slots. Press 4 to list the slots, then y to explain one.`;
+    return `${node.label} keeps no log. Press 4 to list the slots of the log, then y to explain one.`;
   return `${node.label} has executed no slot yet${atThisEventText(facts)}.`;
 }
 

@@ -84,7 +84,7 @@ export const inputKeys: readonly KeySection[] = [
       },
       {
         keys: 'ctrl-s',
-        label: 'in the playground: save the moves first',
+        label: 'save your moves, when the playground warns that they are not saved',
         effect: askForScenarioFile,
         whyUnavailable: maySavePlay,
       },
@@ -226,7 +226,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up and Down select, Enter opens; Tab keeps the results, Esc shows all.',
+    hint: () => 'Up and Down select, Enter opens. Tab lets you browse the matches, Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined

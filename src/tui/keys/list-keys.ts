@@ -73,8 +73,8 @@ export const detailsKey: KeySection = {
         return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'whole line';
       },
       label:
-        'show details of the selected node, slot, line or message; ' +
-        'in the diagram: show the run as it was at the selected event',
+        'show details of the selected node, slot, line or message. ' +
+        'In the diagram, show the run as it was at the selected event',
       effect: (state, facts) => (isAtGuideStep(state) ? stepGuide(state, 1) : showDetails(state, facts)),
       whyUnavailable: mayShowDetails,
     },
@@ -123,7 +123,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'f',
         hint: 'filter',
-        label: 'filter lines by text; in the diagram also by node, ballot or slot, such as "a4 1.p2" or "slot 3"',
+        label: 'filter lines by text; in the diagram also by node ("a4"), ballot ("1.p2") or slot ("slot 3")',
         effect: ask('filter'),
       },
       {
@@ -134,13 +134,13 @@ export const filterKeys: readonly KeySection[] = [
       },
       {
         keys: 'n',
-        label: 'next match, towards older lines',
+        label: 'find the next older match',
         effect: findNextMatch(-1),
         whyUnavailable: mayFindNextMatch,
       },
       {
         keys: 'N',
-        label: 'previous match, towards newer lines',
+        label: 'find the next newer match',
         effect: findNextMatch(1),
         whyUnavailable: mayFindNextMatch,
       },
@@ -190,7 +190,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'c',
         hint: 'copy',
-        label: 'copy the focused pane or the open page to the clipboard (OSC 52)',
+        label: 'copy the focused pane or the open page to the clipboard, if your terminal allows it',
         effect: perform({ type: 'copy' }),
       },
     ],
@@ -248,8 +248,8 @@ export const moveKeys: readonly KeySection[] = [
       { keys: 'k up', label: 'one line up', effect: move('line', -1) },
       { keys: 'page-down ctrl-d', label: 'one page down', effect: move('page', 1) },
       { keys: 'page-up ctrl-u', label: 'one page up', effect: move('page', -1) },
-      { keys: 'g home', label: 'to the top', effect: move('end', -1) },
-      { keys: 'G end', label: 'to the bottom, and follow new log lines and messages again', effect: move('end', 1) },
+      { keys: 'g home', label: 'go to the top', effect: move('end', -1) },
+      { keys: 'G end', label: 'go to the bottom, and follow new log lines and messages again', effect: move('end', 1) },
     ],
   },
   {

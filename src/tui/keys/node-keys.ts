@@ -16,22 +16,23 @@ import { ask, type KeySection, mayControl, type Permission } from './key-row.js'
 
 // Requests about the selected node. The footer shows `doneText` after the request is accepted.
 
-const undoableNodeStop = ({ label, node }: NodeView): UndoableChange => {
-  return { type: 'end', text: `${label} was restarted from its disk`, node };
+const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
+  const undoneText = `Restarted ${label} from its disk, to undo the ${how}.`;
+  return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
 
 export const stopNode = (node: NodeView): ScreenCommand => ({
   type: 'request',
   request: { type: 'stop', node: node.node },
   doneText: `Asked ${node.label} to stop.`,
-  undoableChange: undoableNodeStop(node),
+  undoableChange: undoableNodeStop(node, 'stop'),
 });
 
 export const killNode = (node: NodeView): ScreenCommand => ({
   type: 'request',
   request: { type: 'kill', node: node.node },
   doneText: `${node.label} is killed.`,
-  undoableChange: undoableNodeStop(node),
+  undoableChange: undoableNodeStop(node, 'kill'),
 });
 
 export const restartNode = (node: NodeView, wipe: boolean): ScreenCommand => ({
@@ -44,7 +45,12 @@ export const pauseNode = (node: NodeView): ScreenCommand => ({
   type: 'request',
   request: { type: 'pause', node: node.node },
   doneText: `${node.label} is paused.`,
-  undoableChange: { type: 'pause', text: `${node.label} was resumed`, node: node.node },
+  undoableChange: {
+    type: 'pause',
+    text: `the pause of ${node.label}`,
+    undoneText: `Resumed ${node.label}, to undo the pause.`,
+    node: node.node,
+  },
 });
 
 export const resumeNode = (node: NodeView): ScreenCommand => ({
@@ -144,7 +150,7 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'A whole quorum would then know nothing of this run, and may start over and decide other values.'
+    ? 'Counting this one, a whole quorum would have no data, and may start over and decide other values.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -74,8 +74,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
 }
 
 const leaveKeyLabel =
-  'close the help or the page; if the page shows a log line or message, go to that event; ' +
-  'if it shows a violation, show the events that prove it';
+  'close this page. If it is about a log line, a message or a violation, also go to the events behind it';
 const closeKeyLabel = 'close the page, or clear search and filter; never quits';
 
 export const programKeys: readonly KeySection[] = [
@@ -121,7 +120,11 @@ export const programKeys: readonly KeySection[] = [
     heading: 'Program',
     scopes: ['everywhere'],
     rows: [
-      { keys: 'ctrl-c', label: 'quit; press again to quit immediately', effect: interruptDashboard },
+      {
+        keys: 'ctrl-c',
+        label: 'quit; press it twice to skip the question and any waiting',
+        effect: interruptDashboard,
+      },
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },
       {
         keys: 'ctrl-z',

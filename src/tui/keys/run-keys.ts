@@ -72,7 +72,7 @@ export const mayRestartRun: Permission = (state) =>
 export const openNextDecree: ScreenCommand = {
   type: 'request',
   request: { type: 'next-decree' },
-  doneText: 'The next decree is open.',
+  doneText: 'Started the next decree, a new instance of Paxos.',
 };
 
 export const runKeys: KeySection = {
@@ -104,7 +104,7 @@ export const runKeys: KeySection = {
     {
       keys: '+ =',
       hint: 'faster',
-      label: 'run faster: slow, normal, fast, full',
+      label: 'run faster (the speeds are slow, normal, fast and full speed)',
       effect: (state, facts) => changePace(state, facts, 1),
       whyUnavailable: mayChangePace(1),
     },
@@ -203,7 +203,7 @@ function nodesToKill(facts: RunFacts): readonly NodeView[] {
 // Functions that leave a run. They ask the user first if processes would end or moves would be lost.
 
 export function goHome(state: State, facts: RunFacts): Transition {
-  return leaveRun(state, facts, 'go home', { type: 'leave' });
+  return leaveRun(state, facts, 'go to the home screen', { type: 'leave' });
 }
 
 export function quitDashboard(state: State, facts: RunFacts): Transition {
@@ -265,7 +265,10 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
 function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCommand): Transition {
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
-    return { state: withFooterNotice(state, 'To leave a lecture, press q to quit.', 'info'), commands: [] };
+    return {
+      state: withFooterNotice(state, 'You can leave a lecture only by quitting: press q.', 'info'),
+      commands: [],
+    };
   // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about
   // unsaved moves when they open something else.
   const isLost =

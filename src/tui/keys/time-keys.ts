@@ -57,15 +57,15 @@ const mayBranch: Permission = (state, facts) => {
   const refusal = maySeek(state, facts);
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
-    return 'Only a simulation can branch. To start one, select a preset on the home screen and press s.';
+    return 'Only a simulation can continue from the past. To get one, select a preset on the home screen and press s.';
   return state.atEvent === null
-    ? 'First go back to an earlier event with "," or "{". Then press A to branch from it.'
+    ? 'First go back to an earlier event with the Left or "{" key. Then press A to try something else from there.'
     : null;
 };
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is only one branch. To start another, go back with "," or "{" and press A.'
+    ? 'There is no second run to compare with. To start one, go back with the Left or "{" key and press A.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -81,14 +81,14 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'step',
-      label: 'one event forward; in a stopped simulation, run one more event',
+      label: 'go one event forward; in a stopped simulation, run one more event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
     {
       keys: ', left',
       hint: 'back',
-      label: 'one event back: all panes show the run as it was then',
+      label: 'go one event back: all panes show the run as it was then',
       effect: stepEvents(-1),
       whyUnavailable: mayStep(-1),
     },
@@ -113,7 +113,7 @@ export const timeKeys: KeySection = {
     {
       keys: 'A',
       hint: 'continue here',
-      label: 'continue a simulation from this past event, as a second branch',
+      label: 'continue a simulation from this past event; the old and the new run are kept as two branches',
       effect: branch,
       whyUnavailable: mayBranch,
     },

@@ -6,7 +6,7 @@ import { widthOf, wrapText } from '../terminal/width.js';
 import { ScrollingRows } from './page-view.js';
 import { propertyTerms } from '../../checker/verdict.js';
 import { glossary, type GlossaryTerm } from '../../views/glossary.js';
-import { commandUsage } from '../keys/command-line.js';
+import { commandNotes, commandUsage } from '../keys/command-line.js';
 import type { KeyScope } from '../keys/key-row.js';
 import { type KeyBinding, keyBindings, displayedKeyName } from '../keys/keymap.js';
 import type { State } from '../state.js';
@@ -78,21 +78,32 @@ export type HelpLine = {
 const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
-    text: 'diagram: the node that acts; a message that arrived (if several arrived, their number is shown)',
+    text:
+      'in the diagram, the dot is the node that acts, and the arrow is a message that arrived; ' +
+      'a digit counts several messages',
     hint: 'arrows',
   },
-  { keys: '▷ ✕', text: 'diagram: a message in flight; a message that was lost or refused', hint: 'arrows' },
+  {
+    keys: '▷ ✕',
+    text: 'in the diagram, the hollow arrow is a message in flight, and the cross is one that was lost or refused',
+    hint: 'arrows',
+  },
   {
     keys: '○',
-    text: 'diagram, last line: a node that is waiting for a timer, and the maximum time until the timer fires',
+    text: 'in the last line of the diagram, a node that waits for a timer; the text beside it says how long at most',
   },
-  { keys: '░ ┊', text: 'diagram: a node that is down; a node that is paused' },
-  { keys: '═══', text: 'diagram: a value was chosen, or the leader changed' },
+  { keys: '░ ┊', text: 'in the diagram, a node is shaded while it is down, and dotted while it is paused' },
+  { keys: '═══', text: 'in the diagram, a value was chosen, or the leader changed' },
 ];
 
 const symbolHelp: readonly HelpLine[] = [
   { keys: 'L', text: 'leader of a replicated log or an atomic broadcast: the node that proposes' },
-  { keys: 'E', text: 'winner of the ring election: it announced the roles, and has no other task' },
+  {
+    keys: 'E',
+    text:
+      'winner of the ring election, which comes before Paxos and is no part of it. The winner only tells each ' +
+      'node whether it is a proposer, an acceptor or a learner',
+  },
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
   { keys: '-', text: 'the process has not started yet: the preset starts it later' },
@@ -102,24 +113,27 @@ const symbolHelp: readonly HelpLine[] = [
   },
   { keys: 'in, out', text: 'messages that the node received and sent' },
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
+  { keys: 'in 6 s', text: 'the node will send a request within 6 s' },
+  { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
+  { keys: 'wait 6s', text: 'another timer of the node fires within 6 s, for example to start an election' },
   {
-    keys: 'in 6 s, retry 6s',
-    text: 'a timer fires within 6 s; the node then sends a request, resends one, or starts an election',
+    keys: 'sent token 10',
+    text:
+      'before Paxos starts, the nodes pass messages (tokens) round a ring to elect the node that assigns the ' +
+      'roles. This node has told its neighbour that node 10 should win',
   },
-  { keys: 'sent token 10', text: 'in the ring election, the node has told its neighbour that node 10 should win' },
-  { keys: 'asks 55', text: 'the value that a client wants to have decided' },
+  { keys: 'asks 55', text: 'the client asks for the value 55 to be decided' },
   { keys: 'safe', text: 'no property was violated so far' },
   { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
   ...diagramHelp,
+  { keys: 'known', text: 'a column in a broadcast: 40 means that the acceptor knows the decisions of slots 0 to 39' },
+  { keys: 'top', text: 'a column in a broadcast: 42 means that the acceptor has accepted nothing in slot 42 or later' },
+  { keys: 'same order', text: 'a check of a broadcast: all learners print the same lines in the same order' },
   {
-    keys: 'known, top',
-    text:
-      'broadcast: an acceptor knows the decisions for all slots below "known", and has accepted nothing from slot ' +
-      '"top" on',
+    keys: 'only proposed',
+    text: 'a check of a broadcast: learners print only lines that a client submitted, and none twice',
   },
-  { keys: 'same order', text: 'course check: all learners print the same lines in the same order' },
-  { keys: 'only proposed', text: 'course check: learners print only what was submitted, and nothing twice' },
-  { keys: 'all learned', text: 'course check: every live learner printed all that was submitted' },
+  { keys: 'all learned', text: 'a check of a broadcast: every live learner printed all that was submitted' },
 ];
 
 const commandWordHelp: readonly HelpLine[] = [
@@ -129,9 +143,13 @@ const commandWordHelp: readonly HelpLine[] = [
     keys: 'burst',
     text: 'lose messages in bursts; "burst 5% leave 25%": 5% chance per message that a burst starts, 25% that it ends',
   },
+  { keys: 'load 100 64b 20%', text: 'each client keeps 100 operations pending, of 64 bytes each; 20% are reads' },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
   { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
-  { keys: 'crash, spare', text: '"crash" schedules a crash at a step of the protocol; "spare" cancels it' },
+  {
+    keys: 'crash, spare',
+    text: '"crash" schedules a crash at a step of the protocol; "spare a3" cancels the crash of a3',
+  },
   {
     keys: 'lie, honest',
     text: '"lie" makes a disk confirm writes but lose them in a crash; "honest" ends this fault',
@@ -182,6 +200,14 @@ const keyScopesByScreen = {
   run: ['guide', 'evidence', 'run', 'node', 'pages', 'faults', 'held', 'everywhere', 'help', 'input', 'question'],
 } as const satisfies { readonly [screen: string]: readonly KeyScope[] };
 
+/** Lists the keys of a binding. Punctuation marks are quoted, so that they do not look like separators. */
+function keysText(keys: readonly string[]): string {
+  const names = keys.map(displayedKeyName);
+  const isMark = (name: string): boolean => /^[^\p{L}\p{N}]$/u.test(name);
+  if (names.length === 1 || !names.some(isMark)) return names.join(', ');
+  return names.map((name) => (isMark(name) ? `"${name}"` : name)).join(' or ');
+}
+
 type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine[] };
 
 /**
@@ -195,7 +221,7 @@ function keySections(screen: State['screen'], first: readonly KeyScope[]): reado
     first.includes(scope) ? -1 : scope === 'evidence' || scope === 'guide' ? 1 : 0;
   for (const { heading, keys, label, hint, scopes: held } of keyBindings.toSorted((a, b) => rank(a) - rank(b))) {
     if (label === null || lines.has(label) || !held.some((scope) => scopes.includes(scope))) continue;
-    lines.set(label, { heading, keys: keys.map(displayedKeyName).join(', '), text: label, hint });
+    lines.set(label, { heading, keys: keysText(keys), text: label, hint });
   }
   const all = [...lines.values()];
   return [...new Set(all.map(({ heading }) => heading))].map((heading) => ({
@@ -214,7 +240,10 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   if (screen === 'play') return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms];
   return [
     ...(screen === 'home' ? [terms, ...keys] : [...keys, terms]),
-    { heading: 'Commands (type : first)', lines: commandUsage.map((form) => ({ keys: form, text: '' })) },
+    {
+      heading: 'Commands (type : first)',
+      lines: commandUsage.map((form) => ({ keys: form, text: commandNotes.get(form) ?? '' })),
+    },
     { heading: 'Words that you can use in commands', lines: commandWordHelp },
     { heading: 'Marks and words', lines: symbolHelp },
   ];

@@ -102,21 +102,28 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   return [
     pageRow(
       'checked',
-      checked.length === 0 ? `nothing: trace level "${level}" records too little` : checked.join(', '),
+      checked.length === 0
+        ? `nothing: with the setting trace=${level}, the run records too little`
+        : checked.join(', '),
     ),
-    pageRow('not checked', `${notChecked.join(', ')} (not possible with this trace level or app)`),
+    pageRow(
+      'not checked',
+      `${notChecked.join(', ')}. These checks need a more detailed recording (--set trace=steps), or are meant ` +
+        'for another application than the one that the replicas run.',
+    ),
   ];
 }
 
 function eventCountText({ events }: RunFacts): string {
   if (events.discarded === 0) return `${formatThousands(events.total)}; you can go back to any of them`;
-  return `${formatThousands(events.total)}; the first ${formatThousands(events.discarded)} are only in the recording`;
+  const discarded = formatThousands(events.discarded);
+  return `${formatThousands(events.total)}; the first ${discarded} are no longer in memory, only in the recording`;
 }
 
 function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
-  if (kind === 'recorded') return 'a recording';
-  if (kind === 'simulated') return 'watch and control (a simulation: virtual time, no processes)';
-  return mayControl ? 'watch and control' : 'watch only';
+  if (kind === 'recorded') return 'shows a recording';
+  if (kind === 'simulated') return 'can watch and control the run, which is a simulation (virtual time, no processes)';
+  return mayControl ? 'can watch and control the run' : 'can only watch the run';
 }
 
 function violationPage(facts: RunFacts, index: number): Page {
@@ -133,10 +140,10 @@ function violationPage(facts: RunFacts, index: number): Page {
         pageRow('', evidenceSourceText(each, facts)),
         pageRow('', ''),
       ]),
-      pageRow('moment', 'press Enter to see these events in the diagram'),
+      pageRow('see it', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
       decreeOfViolation(violation, facts) !== null
-        ? [pageRow('decided', 'press y to see how the value was decided, or to compare the two values')]
+        ? [pageRow('decided', 'press y to see how the value was decided; if two were decided, it compares them')]
         : []),
       ...(violationCount > violations.length
         ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more (no details were kept)`)]
@@ -308,13 +315,19 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
     slotPageRow(executedTitles[0], appliedBy.length === 0 ? 'by nobody yet' : `by ${nodeLabels(appliedBy, facts)}`),
     ...(nodesWithSnapshot.length === 0
       ? []
-      : [slotPageRow('snapshot', `on ${nodeLabels(nodesWithSnapshot, facts)}, covering all slots up to this one`)]),
-    ...(decision === null || standing !== null
-      ? []
-      : ['', slotPageRow('value', `unknown: only its digest ${formatDigest(decision.digest)} was recorded`)]),
+      : [
+          slotPageRow(
+            'snapshot',
+            `a snapshot that includes this slot is stored on ${nodeLabels(nodesWithSnapshot, facts)}`,
+          ),
+        ]),
+    ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),
     ...[...view.proposals].reverse().flatMap((proposal) => ['', ...proposalLines(proposal, facts)]),
   ];
 }
+
+const unknownValueText = (digest: number): string =>
+  `unknown: only a hash of the value (${formatDigest(digest)}) was recorded`;
 
 function slotStateText(view: SlotView, facts: RunFacts): string {
   const { decision, firstSeenAtMs } = view;
@@ -322,12 +335,13 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   if (word === 'chosen') return 'chosen: a quorum accepted it, but no node knows that yet';
   if (word === 'proposed') return 'proposed, but nobody has accepted it yet';
   if (word === 'accepted') return 'accepted, but not yet by a quorum';
-  if (word === 'decided' && decision === null) return 'decided before this dashboard attached: a snapshot contains it';
+  if (word === 'decided' && decision === null)
+    return 'decided before this dashboard attached: a snapshot contains this slot';
   if (decision === null) return 'a gap: nothing was proposed here yet';
-  const ballot = decision.ballot === null ? '' : ` in ${formatBallotIn(facts, decision.ballot)}`;
+  const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
   const at = formatSeconds(decision.atMs);
-  return `decided${ballot} at ${at} s, ${took} ms after the slot was first used`;
+  return `decided${ballot} at ${at} s, ${took} ms after work on this slot began`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
@@ -347,10 +361,10 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
 }
 
 function valueLines(value: string | null, digest: number, facts: RunFacts): readonly string[] {
-  if (value === null) return [slotPageRow('value', `unknown: only its digest ${formatDigest(digest)} was recorded`)];
+  if (value === null) return [slotPageRow('value', unknownValueText(digest))];
   if (value === noOp) return [slotPageRow('value', 'a no-op: it fills the slot and does nothing')];
   const commands = commandsOf(value);
-  if (commands === null) return [slotPageRow('value', 'a batch that cannot be decoded')];
+  if (commands === null) return [slotPageRow('value', 'a list of commands that cannot be decoded')];
   const [one, several] = protocolScreenOf(facts).slotPane.commandNouns;
   const whose = (client: NodeId | null, session: number): string =>
     client === null ? `session ${session.toString(36)}` : nodeLabelIn(facts, client);

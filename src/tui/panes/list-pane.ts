@@ -144,9 +144,9 @@ export function emptyListReason(view: ListView, otherwise: string): string {
   if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
   const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
   if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
-  if (onlyNode !== null) return `no ${items} for ${onlyNode}; press o to show all nodes`;
-  if (level === 'warning') return `no ${items} at level warning or above; press e to change it`;
-  if (level === 'error') return `no ${items} at level error; press e to change it`;
+  if (onlyNode !== null) return `no ${items} is about ${onlyNode}; press o to show all nodes`;
+  if (level === 'warning') return `no ${items} is a warning or an error; press e to change what is shown`;
+  if (level === 'error') return `no ${items} is an error; press e to change what is shown`;
   return otherwise;
 }
 

@@ -72,7 +72,12 @@ export function parseLoad(words: readonly string[], facts: RunFacts): ParsedComm
 function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const [, digits, unit] = /^(\d{1,6})(b|%|)$/.exec(word) ?? [];
   const value = Number(digits);
-  if (digits === undefined) return `"${word}" is not understood: write a load as ${loadUsage.join(' or ')}.`;
+  if (digits === undefined) {
+    return (
+      `"${word}" is not understood. For example, "load 100 64b 20% c3" makes client c3 keep 100 operations pending, ` +
+      'of 64 bytes each, with 20% reads. Each part is optional. "load off" stops the load.'
+    );
+  }
   if (unit === 'b') {
     return value < 1 || value > operationBytesMax
       ? `The size of an operation must be 1 to ${operationBytesMax} bytes, not ${value}.`
@@ -121,7 +126,7 @@ export function throughputRows(
   const worst = Math.max(0, ...slow);
   const latency =
     now.p50Us === null
-      ? sparklineRow('latency', isTold ? 'no answer recently' : 'not recorded at this trace level', '', '', width)
+      ? sparklineRow('latency', isTold ? 'no answer recently' : 'not recorded; use trace=steps', '', '', width)
       : sparklineRow(
           'latency',
           `p50 ${latencyText(now.p50Us)}, p99 ${latencyText(now.p99Us ?? 0)}`,

@@ -123,12 +123,13 @@ async function runSearch<Item>(
     show(found);
     return;
   }
-  const gone =
-    direction === -1 && timeline.discarded > 0
-      ? `; the first ${formatThousands(timeline.discarded)} events are no longer in memory`
-      : '';
-  const what = pane === 'diagram' ? 'the log of the whole run' : 'the whole run';
-  reportNotFound(store, pane, direction, `, in ${what}${gone}`);
+  const extent =
+    direction === 1
+      ? 'went on to the end of the run'
+      : timeline.discarded === 0
+        ? 'went back to the start of the run'
+        : `skipped the first ${formatThousands(timeline.discarded)} events, which are no longer in memory`;
+  reportNotFound(store, pane, direction, `. The search ${pane === 'diagram' ? 'of the log ' : ''}${extent}`);
 }
 
 const searchTextOf = ({ state }: Store, pane: LivePane): string =>
@@ -143,7 +144,7 @@ function showFoundEvent(store: Store, event: number, choose: () => void): void {
   store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
   choose();
   const where = `Jumped to a match at event ${formatThousands(event)}`;
-  const text = `${where}. Press n or N for more, or E for the present.`;
+  const text = `${where}. Press n or N for more, or E for the newest event.`;
   store.dispatch({ type: 'say', text, tone: 'info' });
 }
 

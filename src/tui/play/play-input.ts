@@ -40,7 +40,10 @@ export function parsePlayInput(
   if (text === '') return parsedCommands();
   if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
   if (inputLine.purpose === 'propose') {
-    if (/ \w+=/.test(text)) return requestRejected('In the name of a film, only the first word may contain "=".');
+    if (/ \w+=/.test(text))
+      return requestRejected(
+        'A later word with "=" would be read as an option, not as part of the film. Leave out the "=".',
+      );
     return parsedCommands({
       type: 'play',
       command: `propose ${selectedPlayNodeName(playView, playState)} value=${text}`,

@@ -97,7 +97,7 @@ const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): P
   });
 
 const mayControlPlayNode = selectedNodePermission(({ name, processState }) =>
-  processState === 'gone' ? `${name} is gone; press r to restart.` : null,
+  processState === 'gone' ? `${name} is down; press r to restart.` : null,
 );
 
 const mayRestartPlayNode = selectedNodePermission(() => null);
@@ -148,8 +148,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario; in free play, deliver the selected message, fire the selected timer ' +
-          'or propose; in the diagram, rewind to the selected row',
+          'play the next step of the scenario. If you choose the moves yourself, Enter acts on what is selected: it ' +
+          'delivers a message, fires a timer, or lets a friend propose. In the diagram, it rewinds to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -173,13 +173,13 @@ export const playKeys: readonly KeySection[] = [
         keys: '5',
         hint: 'diagram',
         currentHint: ({ diagram }) => (diagram.isShown ? 'story' : null),
-        label: 'replace the story with a diagram of who sends what to whom; press again to close it',
+        label: 'replace the Story pane with a diagram of who sends what to whom; press again to close it',
         effect: plays(toggleDiagram),
       },
       {
         keys: 'y',
         hint: 'why',
-        label: 'show why this film was chosen (certificate)',
+        label: 'show the promises and votes by which this film was chosen',
         effect: showCertificate,
         whyUnavailable: mayExplainChosenValue,
       },
@@ -203,7 +203,7 @@ export const playKeys: readonly KeySection[] = [
         effect: redo,
         whyUnavailable: mayRedoCommand,
       },
-      { keys: 'U', label: null, effect: withNewKeyNotice(redo, 'ctrl-r'), whyUnavailable: mayRedoCommand },
+      { keys: 'U', label: null, effect: withNewKeyNotice(redo, 'redo', 'ctrl-r'), whyUnavailable: mayRedoCommand },
     ],
   },
   {
@@ -239,7 +239,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: withNewKeyNotice(playMessageCommand('dropCommand'), 'x'),
+        effect: withNewKeyNotice(playMessageCommand('dropCommand'), 'drop a message', 'x'),
         whyUnavailable: mayHandleMessage,
       },
       {
@@ -343,12 +343,12 @@ export const playKeys: readonly KeySection[] = [
         effect: focusNextList(1),
       },
       { keys: 'shift-tab', label: 'previous list', effect: focusNextList(-1) },
-      { keys: '1', label: 'to the friends', effect: focusList('friends') },
-      { keys: '3', label: 'to the messages in flight', effect: focusList('messages') },
+      { keys: '1', label: 'go to the list of friends', effect: focusList('friends') },
+      { keys: '3', label: 'go to the list of messages in flight', effect: focusList('messages') },
       { keys: 'up k', label: 'up in the list', effect: movePlayCursor('line', -1) },
       { keys: 'down j', label: 'down in the list', effect: movePlayCursor('line', 1) },
-      { keys: 'home g', label: 'to the top of the list', effect: movePlayCursor('end', -1) },
-      { keys: 'end G', label: 'to the bottom of the list', effect: movePlayCursor('end', 1) },
+      { keys: 'home g', label: 'go to the top of the list', effect: movePlayCursor('end', -1) },
+      { keys: 'end G', label: 'go to the bottom of the list', effect: movePlayCursor('end', 1) },
       { keys: 'page-up ctrl-u', label: 'scroll the story back', effect: movePlayCursor('page', -1) },
       { keys: 'page-down ctrl-d', label: 'scroll the story forward', effect: movePlayCursor('page', 1) },
     ],
@@ -410,10 +410,11 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 }
 
 /** Adds a notice that names the new key, if the user pressed an old one. */
-function withNewKeyNotice(effect: KeyEffect, newKey: string): KeyEffect {
+function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    return transitionTo(withFooterNotice(state, `Next time, press ${newKey} for this.`, 'info'), ...commands);
+    const text = `That worked, but the key to ${action} is now ${newKey}.`;
+    return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
 

@@ -154,7 +154,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
-  if (processState === 'gone') return 'gone; press r to restart it, or R to wipe and restart';
+  if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
   if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
   const may = isAcceptor
     ? isProposer
@@ -367,6 +367,9 @@ export function scenarioStepLines(
       ...lines('The scenario ends here. To play on, press Enter to deliver the selected message.', bold),
     ];
   if (!isFollowingScenario(playView, state))
-    return lines(`You are playing freely. Press Space to continue the scenario: ${scenarioProgress.nextSentence}`, dim);
+    return lines(
+      `You are playing freely. Press Space for the scenario's next step: ${scenarioProgress.nextSentence}`,
+      dim,
+    );
   return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];
 }

@@ -154,7 +154,10 @@ function clientRows({
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
-    pageRow('acknowledged', `${formatThousands(answeredOperations)} are decided, so every learner will print them`),
+    pageRow(
+      'acknowledged',
+      `${formatThousands(answeredOperations)} are confirmed as decided, so every learner will print them`,
+    ),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
 }
@@ -169,7 +172,7 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
       'behind',
       behind === 0
         ? 'nothing'
-        : `${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
+        : `has yet to print ${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
     ),
     pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
     ...(replica.isCatchingUp ? [pageRow('', 'fetching missing slots from the acceptors')] : []),
@@ -190,8 +193,11 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 }
 
 const noSpareAcceptorRows: readonly PageRow[] = [
-  pageRow('warning', 'if one more acceptor loses its data, a quorum will have no'),
-  pageRow('', 'record of this run, and may start over and decide other values.'),
+  pageRow(
+    'warning',
+    'if one more acceptor loses its data, the acceptors without data are enough for a quorum. They could then ' +
+      'start from scratch and decide other values.',
+  ),
 ];
 
 function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
@@ -199,14 +205,19 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'not counted: this acceptor is not a member of the run'
+      ? 'not counted: this acceptor is not on the list of members'
       : member.disk === replica.diskId
-        ? 'counted: this acceptor is a member of the run'
+        ? 'counted: this acceptor is on the list of members'
         : 'not counted: this acceptor restarted with a new disk';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
-    pageRow('votes', configuration === null ? 'not counted yet: no configuration is active' : membershipText),
+    pageRow(
+      'votes',
+      configuration === null
+        ? 'not counted yet: a quorum of acceptors must first store the list of members'
+        : membershipText,
+    ),
     ...(configuration === null
       ? []
       : [pageRow('members', `${members}; any ${configuration.quorums.phase2} are a quorum`)]),
@@ -222,8 +233,10 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       replica.decidedBelow === null ? 'not reported yet' : `all decisions below slot ${replica.decidedBelow}`,
     ),
     pageRow(
-      'top',
-      replica.endSlot === null ? 'not reported yet' : `nothing accepted in slot ${replica.endSlot} or later`,
+      'top slot',
+      replica.endSlot === null
+        ? 'not reported yet'
+        : `${replica.endSlot}: nothing is accepted in this slot or a later one`,
     ),
   ];
 }
@@ -239,8 +252,8 @@ export function parseSubmittedValue(text: string, state: State, facts: RunFacts)
 }
 
 function inputHint(_text: string, state: State, facts: RunFacts): string {
-  const client = selectedClientText(state, facts) || ' (sent by the first running client)';
-  return `Any line of text: each learner prints it once${client}`;
+  const client = selectedClientText(state, facts) || ' (through the first running client)';
+  return `Submit any line of text${client}. Each learner prints it once.`;
 }
 
 function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
@@ -295,7 +308,7 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 
 // The pane with the three checks of the course, between node table and log.
 
-const learnerOutputUnknownText = 'learner output is not recorded at this trace level';
+const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
 const nameColumnWidth = 15;
 const stateColumnWidth = 8;
 

@@ -32,7 +32,7 @@ export const courseScreen: ProtocolScreen = {
   messageColumnWidths: { label: 4, ballot: 0 },
   routineMessagesText: null,
   inputPrompt: 'Submit:',
-  inputHint: () => 'Type any line of text; a new client will read it from its standard input',
+  inputHint: () => 'Type any line of text; a new client is started with this line as its input',
   parseProposalInput: parseSubmittedValue,
   parseProposeCommand: parseSubmittedValue,
   extraCommandVerbs: () => [],

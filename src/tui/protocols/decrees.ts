@@ -125,9 +125,12 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     roleRows: [
       pageRow(
         'role',
-        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (the node does not know its role yet)'}`,
+        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (planned; the node has not been told yet)'}`,
       ),
-      pageRow('election', node.isLeader ? "winner: it announced each node's role" : 'not the winner'),
+      pageRow(
+        'election',
+        node.isLeader ? 'won the election that comes before Paxos, so it told each node its role' : 'not the winner',
+      ),
       pageRow('disk', disk),
     ],
     stateRows: [
@@ -163,7 +166,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 /** Parses a proposal: "99" or "99 p1", a value and optionally its proposer. */
 function parseProposal(text: string, _state: State, facts: RunFacts): ParsedCommand {
   const trimmed = text.trim();
-  if (trimmed === '') return requestRejected('Type a value, such as 99 or "99 p1".');
+  if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
     return requestRejected(`Type the value first, then the proposer: 99 ${trimmed}`);
   }
@@ -180,7 +183,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
 function inputHint(_text: string, _state: State, facts: RunFacts): string {
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const labels = proposers.map((node) => node.label);
-  return `A value and an optional proposer (${labels.join(', ')}), such as 99 ${labels[0] ?? ''}`;
+  return `A value such as 99, and optionally a proposer (${labels.join(', ')}), as in "99 ${labels[0] ?? ''}"`;
 }
 
 type Role = NodeView['roles'][number];

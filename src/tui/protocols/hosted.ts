@@ -50,7 +50,8 @@ export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgram
 
 const programColumns = hostedColumns(hostedProgramCells);
 
-export const noHostedDecisionsReason = 'Not available for hosted programs: the dashboard cannot see what they decide.';
+export const noHostedDecisionsReason =
+  'Not available for external programs: the dashboard cannot see what they decide.';
 
 export const hostedScreen: ProtocolScreen = {
   ...logScreen,
@@ -134,9 +135,9 @@ function statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Gl
     ...(cost === null ? [] : [{ text: `${cost.messagesPerRequest} messages each`, paint: dim }]),
     ...(shownByAll === null
       ? []
-      : [{ text: `reaches all nodes in ${Math.round(shownByAll.medianMs)} ms`, paint: dim }]),
+      : [{ text: `values reach all nodes in ${Math.round(shownByAll.medianMs)} ms`, paint: dim }]),
   ];
-  const rightText = `${formatThousands(traffic.answeredOperations)} over`;
+  const rightText = `${formatThousands(traffic.answeredOperations)} done`;
   const title = titleRow({ name: 'Requests', focused: false, parts, rightText, width, glyphs });
   return throughputRows(title, facts, width, rows, glyphs);
 }
@@ -148,7 +149,7 @@ function inputHint(_text: string, state: State, facts: RunFacts): string {
 
 function parseHostedRequest(text: string, state: State, facts: RunFacts): ParsedCommand {
   const workload = hostedSettingsOf(facts)?.workload;
-  if (workload === undefined) return requestRejected('No program is hosted here.');
+  if (workload === undefined) return requestRejected('This run has no external program to send a request to.');
   const parsed = parseRequest(workload, text);
   if (!parsed.ok) return requestRejected(parsed.reason);
   const client = selectedRunningClient(state, facts);

@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? `It cannot vote until you add it again by typing ":members remove ${node.node} add ${node.node}".`
+      ? `It cannot vote until it rejoins as a new member: type ":members remove ${node.node} add ${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
@@ -222,7 +222,8 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
       'history',
       replica.historyDigest === null
         ? 'empty'
-        : `digest ${formatDigest(replica.historyDigest)}, the same on all replicas that executed the same slots`,
+        : `${formatDigest(replica.historyDigest)}, a hash of all that it executed; replicas that executed the same ` +
+            'slots have the same hash',
     ),
   ];
 }
@@ -273,7 +274,7 @@ function throughputText(facts: RunFacts): string {
 
 // The input of operations, in the words of each app. Mistakes are reported before anything is sent.
 
-const membersCommandUsage = 'members add NODE remove NODE quorums 2+2';
+const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 const operationUsage = (app: AppName): readonly string[] => [
   ...usageByApp[app].map(({ syntax }) => syntax),
@@ -300,7 +301,10 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
   const log = logViewOf(facts);
   const operation = withNodeNumbers(text.trim());
   const { app } = log.settings;
-  if (operation === '') return requestRejected(`Type an operation: ${operationUsage(app).join('; ')}.`);
+  if (operation === '') {
+    const forms = operationUsage(app).join('; ');
+    return requestRejected(`Type an operation: ${forms}. 2+2 are the quorum sizes of phase 1 and phase 2.`);
+  }
   if (operation.length > operationLengthMax) {
     return requestRejected(
       `This operation is too long: ${operation.length} characters, and the limit is ${operationLengthMax}.`,
@@ -320,8 +324,9 @@ function operationProblem(operation: string, app: AppName): string | null {
   const verbs = appVerbs(app);
   if (result.startsWith('no: ')) return `${capitalized(plainResult(result).slice(4))}.`;
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
-  if (form !== undefined) return `Write it like this: ${form}. Put text that contains spaces in "double quotes".`;
-  return `"${verb}" is not an operation of ${app}${didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`}`;
+  if (form !== undefined) return `Write it like this: ${form}. Text with spaces needs "double quotes".`;
+  const advice = didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`;
+  return `"${verb}" is not an operation of this application (${app})${advice}`;
 }
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

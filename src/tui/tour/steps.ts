@@ -80,8 +80,8 @@ export const tourSteps: readonly TourStep[] = [
       'Three friends choose a film, and you deliver every message. Amy wants to propose one. Press p, then ' +
       'Enter. What does she need before she may name her film?',
     explanation:
-      'She needs a ballot: 1.Amy, a number that nobody else uses. Each new attempt uses a higher ballot, so ' +
-      'everybody can tell which attempt is newer.',
+      'She needs a ballot that nobody else uses: 1.Amy, a round number plus her name. Each new attempt uses a higher ' +
+      'ballot, so everybody can tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -93,7 +93,7 @@ export const tourSteps: readonly TourStep[] = [
       '3. What do they promise?',
     explanation:
       'They promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any two ' +
-      'majorities share a friend, so a later majority learns what an earlier one accepted.',
+      'majorities have a member in common, so a later majority learns what an earlier one accepted.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -105,8 +105,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. How many ' +
       'votes does that take, and who knows that it is chosen?',
     explanation:
-      'Two votes: a majority has then accepted Alien in one ballot, so it is chosen for good. Nobody knows it ' +
-      'yet, since each friend knows only its own vote.',
+      'It takes two votes. Once a majority has accepted the film Alien in one ballot, it is chosen for good. Nobody ' +
+      'knows it yet, since each friend knows only its own vote.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -115,11 +115,11 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: chosenValueSetup },
     continues: true,
     task:
-      'Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds out. How ' +
-      'many votes does a friend need, and from which ballot?',
+      'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
+      'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
-      "Two, from the same ballot; even a friend's own vote arrives as a message. That is all a learner does: it " +
-      'counts votes until it has a majority. Votes from different ballots do not add up.',
+      'A friend needs two votes from the same ballot. Votes from different ballots do not add up. A learner simply ' +
+      "counts votes until it has a majority. Even a friend's own vote must first arrive as a message.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -127,8 +127,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: only Amy and Ben have accepted Alien. It is chosen, but nobody knows it. Cal wants Casablanca: ' +
-      'press 1, G, p and Enter. Deliver messages until he has a majority of promises. Which film must he propose?',
+      'We rewind: only Amy and Ben have accepted Alien. It is chosen, but nobody knows it. Cal wants Casablanca. ' +
+      'Select him (press 1, then G) and let him propose (p, then Enter). Deliver messages until he has a majority of ' +
+      'promises. Which film must he propose?',
     explanation:
       'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
       'Alien. That is what phase 1 is for: what is chosen stays chosen.',
@@ -139,20 +140,21 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Amy accepted Alien in 1.Amy, Ben accepted Barbie in 1.Ben, and nothing is chosen. 1.Ben is the higher ballot: ' +
-      'same round, but Ben comes after Amy. Let Cal propose (press 1, G, p, Enter) with promises from Amy and Ben ' +
-      'only. Which film must he propose?',
+      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in 1.Ben, which is higher because ' +
+      'Ben is listed later. Select Cal (press 1, then G) and let him propose (p, then Enter). Let only Amy and Ben ' +
+      'promise. Which film must Cal propose?',
     explanation:
-      'Barbie, the film with the highest ballot. Had Alien been chosen, Ben would have seen it in phase 1 and ' +
-      'proposed it, too. So if a film is chosen, it is the one with the highest ballot.',
+      'Barbie. Of the films in the promises, only the one with the highest ballot can already be chosen. If a ' +
+      'majority had accepted Alien, one of them would have told Ben so in his phase 1, and Ben would have proposed ' +
+      'Alien instead of Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has a majority of promises, but they mention only one film. Press u to go back, and deliver the ' +
-          'promises of Amy and Ben before his own.',
+        : 'Cal has a majority of promises, but they mention only one film, so he has nothing to compare. Press u to ' +
+          'go back, and deliver the promises of Amy and Ben before the one that Cal sends to himself.',
   },
   {
     name: 'without-phase-1',
@@ -164,8 +166,8 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'A rule is broken here: nobody asks for promises. Alien is chosen. Let Cal propose (press 1, G, p, Enter) and ' +
-      'deliver his accept messages. What becomes of Alien?',
+      'Here the friends skip phase 1: nobody asks for promises. The film Alien is chosen. Select Cal (press 1, then ' +
+      'G), let him propose (p, then Enter) and deliver his accept messages. What becomes of Alien?',
     explanation:
       'Two films are chosen, and the friends go to different cinemas. Cal could not learn of Alien, ' +
       'since he asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
@@ -179,25 +181,24 @@ export const tourSteps: readonly TourStep[] = [
       'Amy has promised and voted, and is counting the votes for her film. Press X to crash her and r to restart ' +
       'her. Look at her row: what did she forget, and what does she remember?',
     explanation:
-      'She remembers her promise and her vote: she wrote them to disk before she sent them. She forgot only the ' +
-      'votes that she was counting, and can collect new ones in a new ballot.',
+      'She remembers her promise and the vote that she cast, since she wrote them to disk before she sent them. She ' +
+      'forgot only how many votes she had received, and can collect new ones in a new ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
-        ? 'You also wiped her disk, which is the topic of the next step. Press u to undo, and r to restart her with ' +
-          'her disk.'
+        ? "You also wiped Amy's disk, which is the topic of the next step. Press u to undo, and r to restart her " +
+          'with her disk.'
         : null,
   },
   {
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben chose Alien. Crash Ben (press 1, j, X) and restart him with an empty disk (press R). May he vote ' +
-      'with Cal for another film now?',
+      'Amy and Ben chose the film Alien. Select Ben (press 1, then j), crash him (X) and restart him with an empty ' +
+      'disk (R). Is he now allowed to vote with Cal for another film?',
     explanation:
-      'No, he no longer votes. Otherwise he would answer Cal as if he had never voted, and the two could choose ' +
-      'another film. Paxos relies on what is on the disks. See the challenge break-promises on the home screen ' +
-      '(P).',
+      'No, he no longer votes. Otherwise he would answer Cal as if he had never voted, and he and Cal could choose ' +
+      'another film. Paxos relies on what is on the disks. For more, press P and open the challenge break-promises.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -211,22 +212,22 @@ export const tourSteps: readonly TourStep[] = [
       "Amy is in phase 2, but Cal's prepare is on its way. Deliver Cal's prepare to Ben (select it with j or k), " +
       "then Amy's accept. How does Ben answer Amy, and what will she do?",
     explanation:
-      'Ben rejects it because he promised Cal. Amy then pre-empts Cal with a higher ballot, and so on, perhaps for ' +
-      'ever. No rule forbids this, so real systems wait a random time or elect a leader. Try the challenge ' +
-      'endless-duel.',
+      "Ben rejects Amy's proposal: he has promised Cal's higher ballot. Amy then tries an even higher one, which " +
+      'stops Cal, and so on, perhaps for ever. No rule forbids this, so real systems wait a random time or elect a ' +
+      'leader. Try the challenge endless-duel.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
       findFriend(seen, 'Ben')?.acceptedProposal === `1.Amy = ${seen.film}`
-        ? "Amy's accept came first, and Ben accepted it. Press u to undo, and deliver Cal's prepare first."
+        ? "Amy's accept message came first, and Ben voted for it. Press u to undo, and deliver Cal's prepare first."
         : noMessagesHint(seen),
   },
   {
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'Now the nodes are real processes. Kill one of the three acceptors (press j, then X). Press d to open the next ' +
-      'decree: the clients submit their values again. Is a value decided?',
+      'Now the nodes are real processes. Kill one of the three acceptors (press j to select it, then X). Press d to ' +
+      'start a new instance of Paxos, called a decree: the clients submit their values again. Is a value decided?',
     explanation:
       'Yes. Any two of three are a majority, so nobody waits for the dead acceptor. Its disk is intact: press r to ' +
       'restart it.',
@@ -244,8 +245,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'The same cluster again. Kill two of the three acceptors (press j, X, j, X), then press d to open the next ' +
-      'decree. Is a value decided, and is anything wrong?',
+      'The same cluster again. Kill two of the three acceptors (j selects the next one, X kills it). Then press d to ' +
+      'start a new instance of Paxos. Is a value decided, and is anything wrong?',
     explanation:
       'Nothing is decided, and the header says why: one of three is not a majority. Paxos waits rather than decide ' +
       'wrongly. Press r to restart a dead acceptor, and a value will be decided.',
@@ -321,19 +322,21 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   1: {
     quirk: 'forgets-promise',
     explanation:
-      'It is rule 1: promises are not written to disk. After a crash a friend accepts what it ' +
-      'had promised to reject, and two films may be chosen.',
+      'It is bug 1: promises are not written to disk. After a crash, a friend accepts a ballot in spite of an ' +
+      'earlier promise to reject it, and two films may be chosen.',
   },
   2: {
     quirk: 'promise-omits-accepted',
     explanation:
-      'It is rule 2: promises omit earlier votes, so the next proposer wrongly feels free to propose its own film.',
+      'It is bug 2: promises omit earlier votes. So the next proposer does not hear of a film that is already ' +
+      'chosen, and proposes its own.',
   },
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'It is rule 3: friends accept lower ballots that they promised to reject. The later proposer never hears ' +
-      'of these votes, so a lower ballot can choose another film.',
+      'It is bug 3: friends accept a lower ballot that they promised to reject. Their promises are already sent, so ' +
+      'the proposer of the higher ballot never hears of this vote. Each of the two ballots can then get its own film ' +
+      'chosen.',
   },
 };
 
@@ -364,8 +367,8 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'One rule is broken. Which? 1: promises are lost in a crash. 2: a promise omits what was accepted. 3: ' +
-      'friends accept ballots that they promised to reject. Play until you know, then type :answer and the ' +
+      'This Paxos has one of three bugs. 1: promises are lost in a crash. 2: a promise omits what was accepted. 3: ' +
+      'friends accept ballots that they promised to reject. Play until you know which, then type :answer and the ' +
       'number.',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
@@ -377,9 +380,9 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'Paxos is correct here, but may never decide. Let Amy and Cal pre-empt each other until both reach round ' +
-      `${duelRounds} with nothing chosen. A rejected proposer tries again when you fire its timer (press Tab, then ` +
-      'Enter).',
+      'This Paxos has no bug, but it may never decide. Let Amy and Cal pre-empt each other until both reach round ' +
+      `${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires (press Tab to go to ` +
+      'the timers, then Enter).',
     explanation:
       'No rule was broken, and nothing was chosen. Real systems end such a duel with random waits or a leader. Press ' +
       'ctrl-s to save your moves as a scenario.',
@@ -413,9 +416,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica took a higher ballot and ran phase 1 once for all slots. It re-proposed the values that the ' +
-      'promises reported, so no chosen command is lost. To try another failure, press { to go back, A to branch and ' +
-      'V to compare.',
+      'Another replica took a higher ballot, ran phase 1 once for all slots, and re-proposed what the promises ' +
+      'reported. So no chosen command is lost. To try another failure, press { to go back in time, and A to go on ' +
+      'from there. V compares both runs.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -436,10 +439,12 @@ export const logTourSteps: readonly TourStep[] = [
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
       'Kill r2 (press X) and restart it with an empty disk (press R, then y). It learns the log, but cannot vote ' +
-      'because it forgot its promises. To add it again, type :members remove 2 add 2',
+      'because it forgot its promises. To replace the old member r2 with the new, empty r2, type :members remove 2 ' +
+      'add 2',
     explanation:
       'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. r2 ' +
-      'now counts as a new member, so it cannot break the promises of the old r2.',
+      'votes only from that slot on, as a new member. The promises that it forgot do not count in these slots, so it ' +
+      'cannot break them.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
@@ -449,8 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Two clients submit a hundred lines each, and 10% of the datagrams are lost. Press p and submit your own ' +
       'line. Do both learners print it, and at the same position?',
     explanation:
-      'Yes. Paxos assigns each line to a slot, and learners print all slots in order. If a message is lost, ' +
-      'they ask for it again. This is an atomic broadcast.',
+      'Yes. Paxos assigns each line to a slot, and learners print all slots in order. A learner that misses a slot ' +
+      'asks the acceptors for it. This is an atomic broadcast.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

@@ -73,7 +73,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /they mention only one film\. Press u to go back/,
+      /they mention only one film, so he has nothing to compare\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -83,7 +83,7 @@ const played: { readonly [name: string]: Played } = {
   restart: {
     wrong: ['crash Amy'],
     right: ['restart Amy'],
-    astray: [['crash Amy', 'restart Amy wiped'], /^You also wiped her disk/],
+    astray: [['crash Amy', 'restart Amy wiped'], /^You also wiped Amy's disk/],
   },
   'lost-disk': {
     wrong: ['crash Ben', 'restart Ben'],
@@ -93,7 +93,7 @@ const played: { readonly [name: string]: Played } = {
   duel: {
     wrong: ['deliver Cal->Amy prepare'],
     right: ['deliver Cal->Ben prepare', 'deliver Amy->Ben accept'],
-    astray: [['deliver Amy->Ben accept'], /^Amy's accept came first/],
+    astray: [['deliver Amy->Ben accept'], /^Amy's accept message came first/],
   },
   'break-promises': {
     wrong: ['crash Ben', 'restart Ben'],
