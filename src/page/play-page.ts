@@ -26,7 +26,8 @@ export class PlayPage {
     document.title = `${title} – paxos-tui`;
     elementById('title').textContent = 'Play Paxos by hand';
     elementById('teaches').textContent =
-      `You deliver every message between the friends. A quorum is ${quorumSize} of the ${acceptorCount}.`;
+      'The nodes are friends who choose a film, and you deliver every message between them. ' +
+      `A quorum is ${quorumSize} of the ${acceptorCount}.`;
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
     elementById('actions').replaceChildren(
       create('b', { id: 'friend' }),
@@ -59,7 +60,7 @@ export class PlayPage {
         ['p', 'propose a film as the selected friend', () => elementById('film').focus()],
         ['n', 'make the selected friend start a new ballot', () => this.#playFriend('ballot')],
         ['X', 'crash the selected friend', () => this.#playFriend('crash')],
-        ['r', 'restart the selected friend from disk', () => this.#playFriend('restart')],
+        ['r', 'restart the selected friend, who remembers only what is on disk', () => this.#playFriend('restart')],
         ['y', 'show why this film was chosen', () => elementById('why').toggleAttribute('open')],
       ],
       ({ command, friend, row, act }) => {

@@ -87,9 +87,9 @@ export class RunPage {
       ['h', 'hide what comes next, so that an audience can guess it', () => this.#hideFuture()],
       ['y', 'show why this value was decided', () => this.#toggleCertificate()],
       ['v', 'show the violated property and its evidence', () => this.#goToViolation()],
-      ['X', 'simulate killing the selected node at this event', () => this.#change('kill')],
-      ['r', 'simulate restarting the selected node at this event', () => this.#change('restart')],
-      ['l', 'simulate cutting off or reconnecting the selected node at this event', () => this.#cutOffOrHeal()],
+      ['X', 'what if the selected node is killed at this event?', () => this.#change('kill')],
+      ['r', 'what if the selected node restarts at this event?', () => this.#change('restart')],
+      ['l', 'what if the selected node is cut off (or reconnected) at this event?', () => this.#cutOffOrHeal()],
       ['V', 'switch between the recorded run and your what-if run', () => this.#switchBranch()],
     ];
   }

@@ -68,8 +68,8 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'no value was learned yet'
-        : `${orderedLineCount} of ${formatQuantity(orderedLineCount, 'learned value')}`;
+        ? 'learners may print only proposed values; none so far'
+        : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }
   if (endReason === null || isHistoryPartial) {
@@ -77,8 +77,8 @@ function checkOnlyProposed(
       name,
       state: 'open',
       text:
-        `${orderedLineCount - unproposedValues.count} of ${orderedLineCount} learned values are known to have been ` +
-        'proposed',
+        `${proposedShareText(orderedLineCount - unproposedValues.count, orderedLineCount)}; ` +
+        `${unproposedValues.count} unconfirmed`,
     };
   }
   return {
@@ -87,6 +87,10 @@ function checkOnlyProposed(
     text: `${formatQuantity(unproposedValues.count, 'value')} too many${firstValueText(unproposedValues)}`,
   };
 }
+
+const proposedShareText = (proposedCount: number, learnedCount: number): string =>
+  `${proposedCount} of ${formatQuantity(learnedCount, 'learned value')} ` +
+  `${proposedCount === 1 ? 'was' : 'were'} proposed`;
 
 function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutputCheck {
   const name = 'all learned';

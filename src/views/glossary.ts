@@ -46,9 +46,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted; many books say "proposal number". Ballot 2.p1 is attempt 2 of ' +
-      'proposer p1, so no two proposers share a ballot; the higher attempt number wins, and a tie goes to the higher ' +
-      'proposer.',
+      'A numbered attempt to get a value accepted (many books say "proposal number"): 2.p1 is attempt 2 of ' +
+      'proposer p1, so no two proposers share a ballot. The higher attempt number wins, and the node number breaks ' +
+      'a tie, so 2.p1 beats 2.p0.',
     screenLocation: 'node table, column ballot',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
@@ -89,8 +89,8 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'accept',
     text:
       "A proposer's request in phase 2 to accept (vote for) a value; an acceptor grants it unless it has promised a " +
-      'higher ballot. The value must be the one that the promises reported with the highest ballot, or any value ' +
-      'if they reported none.',
+      'higher ballot. If the promises reported votes, the value must be that of the vote with the highest ballot; ' +
+      'otherwise it may be any value.',
     screenLocation: 'node table, column accepted',
   },
   {
@@ -98,7 +98,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'Enough acceptors to choose a value: usually a majority, which is more than half, such as 2 of 3 or 3 ' +
       'of 5. Any two quorums share a member, so a later ballot learns what an earlier one accepted.',
-    screenLocation: 'certificate (y)',
+    screenLocation: 'certificate of a decision (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
   {
@@ -106,7 +106,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A ballot is pre-empted when an acceptor rejects it because of a promise to a higher ballot. The proposer ' +
       'gives the ballot up, waits for a moment, and tries again with a higher number.',
-    screenLocation: 'event log of the preset duel',
+    screenLocation: 'event log of the preset "duel"',
   },
   {
     word: 'chosen',
@@ -144,8 +144,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Each number is used only once in a ' +
-      'cluster.',
+      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Most clusters count through ' +
+      'all roles, so the first acceptor may be a3, but an atomic broadcast numbers each role separately.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
@@ -155,7 +155,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'node table, p0 and others',
+    screenLocation: 'node table, names like p0',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
@@ -163,28 +163,28 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that promises and votes, and writes both to disk before it answers. If its disk is gone, it must ' +
       'not vote again.',
-    screenLocation: 'node table, a3 and others',
+    screenLocation: 'node table, names like a3',
   },
   {
     word: 'learner',
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'node table, l7 and others',
+    screenLocation: 'node table, names like l7',
   },
   {
     word: 'client',
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. It does not ' +
       'vote.',
-    screenLocation: 'node table, c9 and others',
+    screenLocation: 'node table, names like c9',
   },
   {
     word: 'leader',
     text:
       'The one proposer that starts ballots while the other proposers hold back. This speeds up progress, but safety ' +
       'does not depend on it: with two leaders, or none, nothing wrong is decided.',
-    screenLocation: 'node table of a replicated log, mark L',
+    screenLocation: 'node table of a replicated log, where L marks the leader',
     searchWords: 'difference between a proposer and a leader',
   },
   {
@@ -203,7 +203,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'node table of a replicated log, r0 and others',
+    screenLocation: 'node table of a replicated log, names like r0',
     runWords: 'do all servers have the same data',
   },
   {
@@ -211,7 +211,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The program that executes the commands of the log, such as a database. Each replica has one, and the same ' +
       'commands in the same order give the same data everywhere.',
-    screenLocation: 'page of a replica (Enter)',
+    screenLocation: 'page of a replica (press Enter)',
   },
   {
     word: 'snapshot',
@@ -223,19 +223,19 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'heartbeat',
     text: 'A message that the leader sends regularly, so that the other nodes know that it is still running.',
-    screenLocation: 'list of messages of a replicated log, at level debug',
+    screenLocation: 'list of messages of a replicated log, after you type ":level debug"',
   },
   {
     word: 'pre-vote',
-    text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear a leader.',
-    screenLocation: 'list of messages of a replicated log',
+    text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear from a leader.',
+    screenLocation: 'list of messages, when a replicated log elects a leader',
   },
   {
     word: 'linearizable',
     text:
       'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
       'later read returns an older value.',
-    screenLocation: 'list of properties (v)',
+    screenLocation: 'list of properties (press v)',
   },
   {
     word: 'lag',
@@ -249,7 +249,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A command that does nothing. A new leader proposes it for slots that the old leader left empty, since ' +
       'replicas cannot execute any slot after a gap.',
-    screenLocation: 'list of slots (press 4), preset skip-slot',
+    screenLocation: 'list of slots (press 4), when you run the preset "skip-slot"',
   },
   {
     word: 'safe',
@@ -272,7 +272,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A number that counts how often a node has started: each restart adds one. Messages carry it, so that nobody ' +
       'mistakes an old answer for a new one.',
-    screenLocation: 'page of a node (Enter)',
+    screenLocation: 'page of a node (press Enter)',
     runWords: 'an acceptor crashes and restarts',
   },
   {
@@ -280,12 +280,12 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The votes that prove a decision: which acceptors accepted the value, in which ballot. It also shows ' +
       'why no other value could be chosen.',
-    screenLocation: 'key y',
+    screenLocation: 'press y',
   },
   {
     word: 'partition',
     text: 'A network fault that splits the nodes into groups. Messages arrive within a group, but not between groups.',
-    screenLocation: 'list of faults (B)',
+    screenLocation: 'list of faults (press B)',
     runWords: 'the network splits in two',
   },
   {

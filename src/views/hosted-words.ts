@@ -122,14 +122,17 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
     if ('type' in typed && typeof typed.type === 'string') return { ok: true, body: { ...typed } };
     return requestRejected('The body of a request needs a "type", as in {"type": "read"}.');
   }
-  const forms = requestSyntax(workload).join('; ');
+  const forms =
+    requestSyntax(workload)
+      .map((form) => `"${form}"`)
+      .join(' or ') || 'JSON with a "type"';
   const [type = '', ...words] = text.trim().split(/\s+/);
   const names = fieldsByRequest[workload][type];
-  if (type === '') return requestRejected(`A request is missing: ${forms}.`);
+  if (type === '') return requestRejected(`A request is missing. Write ${forms}.`);
   if (names === undefined) {
     return requestRejected(
-      `"${type}" is not a request of this ` +
-        `workload${didYouMean(type, Object.keys(fieldsByRequest[workload])) || `. Choose from ${forms}.`}`,
+      `"${type}" is not a request of the ${workload} workload` +
+        (didYouMean(type, Object.keys(fieldsByRequest[workload])) || `. Write ${forms}.`),
     );
   }
   // The last field takes the rest of the line, including spaces.

@@ -251,10 +251,15 @@ export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFor
 // Texts for refused and ignored messages.
 
 export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
-  if (reason === 'not the disk of that seat') return 'its sender now has a different disk';
+  if (reason === 'not the disk of that seat') return 'its sender has a new disk and may have forgotten its promises';
   if (reason !== 'other version') return reason;
-  return `${reason}${found === undefined ? '' : ` (${found})`}, so start all nodes with the same version of paxos-tui`;
+  const detail = found === undefined ? '' : ` (${unknownPartWords(found)})`;
+  return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;
 }
+
+/** Rewords the part of a datagram that this version does not know, such as "datagrams 3" or "message 41". */
+const unknownPartWords = (found: string): string =>
+  found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');
 
 /** Makes the protocol's reason for ignoring a message readable. For example, the ballot "1.0" becomes "1.p0". */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>

@@ -6,20 +6,21 @@ import { TurningPointFold } from './diagram/turning-points.js';
 import { createEventLog } from './sentences/event-log.js';
 
 /** Examples for error messages and help. */
-export const momentExamples = '2.0s, slot 7, 1.p2, event 92 or text from the event log';
+export const momentExamples =
+  'a time (2.0s), a slot (slot 7), a ballot (1.p2), an event (event 92) or text from the event log';
 
 /** Returns examples that fit a run. The slot and the ballot are those of its first proposal, if it has one. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
-  const others = 'event 92 or text from the event log';
+  const others = 'an event (event 92) or text from the event log';
   let configuration: ClusterLayout | null = null;
   for (const record of records) {
     if (record.kind === 'run') configuration = record.preset.configuration;
     const first = record.kind === 'step' ? record.effects.find((effect) => effect.type === 'propose') : undefined;
     if (first === undefined || configuration === null) continue;
-    const slot = decisionUnitOf(configuration) === 'slot' ? `slot ${first.decree}, ` : '';
-    return `2.0s, ${slot}${ballotFormatterOf(configuration)(first.proposal.ballot)}, ${others}`;
+    const slot = decisionUnitOf(configuration) === 'slot' ? `a slot (slot ${first.decree}), ` : '';
+    return `a time (2.0s), ${slot}a ballot (${ballotFormatterOf(configuration)(first.proposal.ballot)}), ${others}`;
   }
-  return `2.0s, ${others}`;
+  return `a time (2.0s), ${others}`;
 }
 
 /**

@@ -100,7 +100,8 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The header has room only for this short warning. The page of an acceptor explains the danger.
-  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe if a disk is lost' : 'unsafe if an acceptor is lost';
+  const noSpare =
+    cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'no disks: acceptor restart is unsafe';
   return [
     ...slotOutcome(run),
     { text: `learned ${learned}`, tone: 'accent' },

@@ -95,19 +95,20 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
  */
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
-  if (nth < 1) return `expected a message number of 1 or more, found ${nth}`;
+  if (nth < 1) return `expected 1 or more (1 crashes at the next such message), found ${nth}`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
   const label = labelOf(configuration, node);
   const verb = point === 'before-send' ? 'sends' : 'gets';
-  if (able.length === 0) return `no node in this cluster ${verb} ${messageName(on)} messages`;
+  if (able.length === 0)
+    return `no node in this cluster ${verb} ${messageName(on)} messages, so this crash would never happen`;
   if (!roles.some((role) => able.includes(role))) {
     const others = formatList(able.map((role) => `${role}s`));
     return `${label} never ${verb} ${messageName(on)} messages: only ${others} do`;
   }
   if (point === 'torn-persist' && roles.every((role) => role === 'client')) {
-    return `${label} is a client and keeps nothing on disk, so it cannot have a torn write`;
+    return `${label} is a client and keeps nothing on disk, so it cannot crash during a disk write`;
   }
   return null;
 }
@@ -153,7 +154,8 @@ export function problemOfProposal(
 export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
-  if (workload?.type === 'load' && workload.outstanding < 1) return 'a load must send at least one operation at a time';
+  if (workload?.type === 'load' && workload.outstanding < 1)
+    return 'to generate load, a client must be allowed at least one pending operation';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 
@@ -173,13 +175,13 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   decrees: {
     findProblem: problemOfValue,
     toInput: unchangedText,
-    workloadProblem: 'a load needs a replicated log, but this cluster decides single values',
+    workloadProblem: 'clients can generate load only for a replicated log, but this cluster decides single values',
   },
   log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'an atomic broadcast cannot run a load: press p to submit a value',
+    workloadProblem: 'clients of an atomic broadcast cannot generate load: press p to submit a value',
   },
 };
 
@@ -249,7 +251,10 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
     stopping: 'is not paused',
     killed: 'is not paused',
   },
-  release: { down: 'is not running, so its held messages are lost', paused: 'is paused: resume it first' },
+  release: {
+    down: 'is not running, so the messages that were held back for it are lost',
+    paused: 'is paused: resume it first',
+  },
   'plan-crash': {
     down: 'is not running',
     starting: 'is still starting',

@@ -161,7 +161,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
   }
 }
 
-const titleWidth = 24;
+const titleWidth = 28;
 const columnWidth = 11;
 
 /** Formats the cost as a table of times. `missingCount` is the number of values that never reached all nodes. */
@@ -176,7 +176,7 @@ export function runCostLines(
   return [
     row('', ['median', '95 %', '99 %', 'longest']),
     row('until the answer', times(answers)),
-    ...(shownByAll === null ? [] : [row('until all nodes show it', times(shownByAll))]),
+    ...(shownByAll === null ? [] : [row('until all nodes show a value', times(shownByAll))]),
     ...(missingCount === 0
       ? []
       : [`  not counted: ${formatQuantity(missingCount, 'value')} that never reached all nodes`]),

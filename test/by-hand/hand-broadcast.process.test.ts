@@ -112,7 +112,7 @@ test('all roles are found, one more than the file names too, and what a client i
   expect([count > 3, early]).toEqual([true, []]);
   expect(await session.request({ type: 'load', client: null, workload: null })).toEqual({
     ok: false,
-    reason: 'an atomic broadcast cannot run a load: press p to submit a value',
+    reason: 'clients of an atomic broadcast cannot generate load: press p to submit a value',
   });
   expect(await session.request({ type: 'kill', node: nodeInGroup('acceptors', 1) })).toEqual({
     ok: false,

@@ -203,7 +203,7 @@ test('a reader that begins when all is said still gets all of it', async () => {
 describe('what cannot be answered is refused in one sentence with exit code 2', () => {
   test.each([
     [['why', 'none'], 'none: there is no such file'],
-    [['why', 'package.json'], 'package.json: is not a recording: its first line does not describe a run'],
+    [['why', 'package.json'], 'package.json is not a recording: its first line does not describe a run'],
     [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run has decrees 0 to 1`],
     [

@@ -32,13 +32,16 @@ export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   [{ type: 'plan-crash', node: at(5), crash }, 'c5 never gets prepare messages: only acceptors do'],
   [
     { type: 'plan-crash', node: at(5), crash: { ...crash, on: 'decision' } },
-    'c5 is a client and keeps nothing on disk, so it cannot have a torn write',
+    'c5 is a client and keeps nothing on disk, so it cannot crash during a disk write',
   ],
   [
     { type: 'plan-crash', node: at(1), crash: { ...crash, point: 'before-send' } },
     'a1 never sends prepare messages: only proposers do',
   ],
-  [{ type: 'plan-crash', node: at(1), crash: { ...crash, nth: 0 } }, 'expected a message number of 1 or more, found 0'],
+  [
+    { type: 'plan-crash', node: at(1), crash: { ...crash, nth: 0 } },
+    'expected 1 or more (1 crashes at the next such message), found 0',
+  ],
   [{ type: 'disk-lies', node: at(8), lies: true }, 'there is no node 8 in this cluster'],
   [{ type: 'disk-lies', node: at(1), lies: false }, 'a1 has an honest disk already'],
   [{ type: 'disk-lies', node: at(5), lies: true }, 'c5 is a client and keeps nothing on disk'],

@@ -134,7 +134,7 @@ test('what is held at a process ends with it', async () => {
   await seen.until(processEvent(1, 'exited'));
   expect(heldAt(seen, 1)).toEqual([]);
   const gone = await cluster.request({ type: 'held', node: at(1), message: held.message, how: 'deliver' });
-  expect(gone).toEqual({ ok: false, reason: 'a1 is not running, so its held messages are lost' });
+  expect(gone).toEqual({ ok: false, reason: 'a1 is not running, so the messages that were held back for it are lost' });
 });
 
 test('a torn write is cut off at the restart, and the acceptor promises again', async () => {

@@ -84,14 +84,10 @@ describe('what is refused, in one sentence', () => {
   test.each([
     ['an empty file', '', 'FILE: is empty'],
     ['blank lines', '\n\n', 'FILE: is empty'],
-    ['another file', 'title: run2\n', 'FILE: is not a recording: its first line does not describe a run'],
-    ['other JSON', '{"a":1}\n', 'FILE: is not a recording: its first line does not describe a run'],
-    [
-      'half of a first line',
-      lines[0]?.slice(0, 40),
-      'FILE: is not a recording: its first line does not describe a run',
-    ],
-    ['a recording without its beginning', lines[1], 'FILE: is not a recording: its first line does not describe a run'],
+    ['another file', 'title: run2\n', 'FILE is not a recording: its first line does not describe a run'],
+    ['other JSON', '{"a":1}\n', 'FILE is not a recording: its first line does not describe a run'],
+    ['half of a first line', lines[0]?.slice(0, 40), 'FILE is not a recording: its first line does not describe a run'],
+    ['a recording without its beginning', lines[1], 'FILE is not a recording: its first line does not describe a run'],
     [
       'a later version',
       lines[0]?.replace('"version":1', '"version":2').replace('"program"', '"unheard-of"'),
@@ -100,7 +96,7 @@ describe('what is refused, in one sentence', () => {
     [
       'a damaged line in the middle',
       [...lines.slice(0, 3), lines[3]?.slice(0, 30), ...lines.slice(4)].join('\n'),
-      'FILE:4: the line is damaged: expected a record in JSON',
+      'FILE:4: the line is damaged and is not valid JSON',
     ],
     [
       'a value out of range',

@@ -72,7 +72,7 @@ describe('refusals', () => {
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { ...plan, crash: null }]],
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { type: 'restart', node: at(1), wipe: false }]],
     [
-      'a1 is not running, so its held messages are lost',
+      'a1 is not running, so the messages that were held back for it are lost',
       { type: 'held', node: at(1), message: key, how: 'deliver' },
       [kill],
     ],
@@ -91,7 +91,10 @@ describe('refusals', () => {
 
   test('memory has no disk that could lie', () => {
     const { ask } = start({ storage: 'memory' });
-    expect(ask(lie)).toEqual({ ok: false, reason: 'a1 has no disk that could lie: this run keeps its data in memory' });
+    expect(ask(lie)).toEqual({
+      ok: false,
+      reason: 'a1 has no disk that could lose writes: this run keeps its data in memory',
+    });
   });
 });
 

@@ -59,7 +59,7 @@ describe('a screen of an atomic broadcast', () => {
   test('shows the three checks by their names, with counts', () => {
     const text = textOf(stateAt(80, 24));
     expect(text).toMatch(/ same order +OK +200 lines identical at l1 and l2/);
-    expect(text).toMatch(/ only proposed +OK +200 of 200 learned values/);
+    expect(text).toMatch(/ only proposed +OK +200 of 200 learned values were proposed/);
     expect(text).toMatch(/ all learned +OK +l1 200, l2 200 of 200 values/);
     expect(textOf(stateAt(80, 20))).toContain('same order: OK');
   });
@@ -118,7 +118,7 @@ describe('a second run beside this one', () => {
 
   test('can begin where two of three acceptors began, if one forgets: that is said, and asked before', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
-    expect(textOf(stateAt(132, 40), two)).toContain('unsafe if a disk is lost');
+    expect(textOf(stateAt(132, 40), two)).toContain('unsafe to wipe an acceptor');
     expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
@@ -134,7 +134,7 @@ describe('a second run beside this one', () => {
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
     const wipe = { atMs: 59_500, request: { type: 'restart', node: a2, wipe: true } } as const;
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(
-      'unsafe if a disk is lost',
+      'unsafe to wipe an acceptor',
     );
   });
 });

@@ -125,12 +125,15 @@ describe('what is wrong is said in one sentence', () => {
     ['cut', 'Cut what? Write "cut p0 -> a3", or "cut a4".'],
     [
       'cut p0 -> a3 of promise',
-      'A cut stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
+      '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
     ],
     ['hold promis a3 -> p0', 'There is no message type promis; did you mean promise?'],
     ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".'],
     ['partition p0 a3 | a3 p1', 'a3 is in two groups; it can be in only one.'],
-    ['crash a3', 'Crash at which point? Choose from before-persist, torn, after-persist, before-send.'],
+    [
+      'crash a3',
+      'Crash at which point? Choose from before-persist, torn (during the disk write), after-persist, before-send.',
+    ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],
     [

@@ -135,7 +135,7 @@ describe('the help', () => {
     ...['leader', 'slot', 'lag', 'no-op', 'incarnation', 'certificate', 'p2a', 'replica', 'follower'],
   ])('explains %s in two sentences, and says where it is seen', (word) => {
     const [line] = helpLines(word).filter(({ keys }) => keys.split(/,? /).includes(word));
-    expect(line?.text).toMatch(/^(?:(?:[^.]|\.\w)+\. ){2}Seen: [^.]+\.$/);
+    expect(line?.text).toMatch(/^(?:(?:[^.]|\.\w)+\. ){2}Where to see it: [^.]+\.$/);
   });
 
   test.each(['home', 'run', 'play'] as const)('explains the arrows of the diagram on the %s screen', (screen) => {

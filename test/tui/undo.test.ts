@@ -30,7 +30,7 @@ test('every fault that is typed is in force, and each U takes the latest away', 
   expect(run.press('U').notice).toBe('Resumed p1, to undo the pause.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
-  expect(run.press('U').notice).toMatch(/^Undone: a4 will crash at its next accept/);
+  expect(run.press('U').notice).toMatch(/^Undone: a4 will crash on the next accept message/);
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
   expect(inForce(run)).toEqual(['loss 20%']);

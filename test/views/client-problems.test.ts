@@ -58,8 +58,12 @@ test('a load is for clients of a log', () => {
   expect(problem(ofLog, null, load)).toBeNull();
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
-  expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe('a load must send at least one operation at a time');
-  expect(problem(ofDecrees, null, load)).toBe('a load needs a replicated log, but this cluster decides single values');
+  expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe(
+    'to generate load, a client must be allowed at least one pending operation',
+  );
+  expect(problem(ofDecrees, null, load)).toBe(
+    'clients can generate load only for a replicated log, but this cluster decides single values',
+  );
 });
 
 test('a client that is not running is named', () => {

@@ -15,8 +15,8 @@ test.each<[HostedWorkloadName, string, object]>([
 
 test.each<[HostedWorkloadName, string, string]>([
   ['lin-kv', 'write 3', 'Write it like this: write KEY VALUE.'],
-  ['lin-kv', 'reed 3', '"reed" is not a request of this workload; did you mean read?'],
-  ['echo', '', 'A request is missing: echo ECHO.'],
+  ['lin-kv', 'reed 3', '"reed" is not a request of the lin-kv workload; did you mean read?'],
+  ['echo', '', 'A request is missing. Write "echo ECHO".'],
   ['unique-ids', 'generate 5', 'Write it like this: generate.'],
   ['echo', '{"echo": 5}', 'The body of a request needs a "type", as in {"type": "read"}.'],
 ])('%s: "%s" is refused', (workload, text, reason) => {

@@ -106,7 +106,7 @@ describe('the three checks', () => {
     run.prints(l1, 1_000, '7', '9').prints(l2, 1_000, '7');
     expect(run.checks).toEqual([
       'same order: OK (1 line identical at l1 and l2)',
-      'only proposed: OK (2 of 2 learned values)',
+      'only proposed: OK (2 of 2 learned values were proposed)',
       'all learned: open (l1 2, l2 1 of 3 values)',
     ]);
     run.prints(l1, 1_002, 'x').ends();
@@ -120,7 +120,7 @@ describe('the three checks', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
-      'only proposed: OK (no value was learned yet)',
+      'only proposed: OK (learners may print only proposed values; none so far)',
       'all learned: open (l1 0, l2 0 of 3 values)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');
@@ -128,7 +128,7 @@ describe('the three checks', () => {
     expect(run.checks[2]).toBe('all learned: open (l1 3, l2 1 of 3 values)');
     expect(run.prints(l2, 1, '9', '7').acknowledges(3).checks).toEqual([
       'same order: OK (3 lines identical at l1 and l2)',
-      'only proposed: OK (3 of 3 learned values)',
+      'only proposed: OK (3 of 3 learned values were proposed)',
       'all learned: OK (l1 3, l2 3 of 3 values)',
     ]);
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
@@ -145,11 +145,13 @@ describe('the three checks', () => {
 
   test('a value that nobody submitted so often is open while its report may come, and fails at the end', () => {
     const run = new Run().submits('7').prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
-    expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values are known to have been proposed)');
+    expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values was proposed; 1 unconfirmed)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('open');
     expect(run.ends().checks[1]).toBe('only proposed: Failed (1 value too many, such as "7")');
     expect(learnedExpectationState(run.view, 1000, 1000).state).toBe('failed');
-    expect(new Run().prints(l1, 0, '7').submits('7').checks[1]).toBe('only proposed: OK (1 of 1 learned value)');
+    expect(new Run().prints(l1, 0, '7').submits('7').checks[1]).toBe(
+      'only proposed: OK (1 of 1 learned value was proposed)',
+    );
   });
 
   test('a value that is missing, or only planned, keeps the third one open, and it fails at the end', () => {

@@ -22,10 +22,10 @@ describe('faults set by hand', () => {
   });
 
   test.each([
-    ['before-persist', 'a2 will crash at prepare number 2 from now, before its answer is on disk'],
-    ['torn-persist', 'a2 will crash at prepare number 2 from now, halfway through writing its answer to disk'],
-    ['after-persist', 'a2 will crash at prepare number 2 from now, when its answer is on disk but not yet sent'],
-    ['before-send', 'a2 will crash before it sends prepare number 2 from now'],
+    ['before-persist', 'a2 will crash on the 2nd prepare message from now, before writing to disk'],
+    ['torn-persist', 'a2 will crash on the 2nd prepare message from now, halfway through writing to disk'],
+    ['after-persist', 'a2 will crash on the 2nd prepare message from now, after writing to disk but before replying'],
+    ['before-send', 'a2 will crash before it sends the 2nd prepare message from now'],
   ] as const)('a crash planned %s', (point, text) => {
     const crash = { point, on: 'prepare', nth: 2 } as const;
     expect(lastOf(new TraceScript().process(a2, { type: 'crash-planned', crash }))).toBe(text);
@@ -38,7 +38,7 @@ describe('faults set by hand', () => {
     expect(logOf(script).slice(-3)).toEqual([
       'a2 will not crash: the planned crash is cancelled',
       'a2 has a lying disk now: it confirms writes, but loses them in a crash',
-      'a2 has an honest disk again: all confirmed writes are now really on disk',
+      'a2 has an honest disk again: the writes that it confirms survive a crash',
     ]);
   });
 });

@@ -66,7 +66,7 @@ async function playLecture(text: string, file: string, installation: Installatio
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
-      return refuse(`"${moment}" does not occur after the previous step; expected a moment like ${momentExamples}`);
+      return refuse(`"${moment}" is not found in the rest of the run; after "until", write ${momentExamples}`);
     }
     steps.push({ records, event, text: others.join(' ') });
   }

@@ -69,6 +69,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ],
   [/ holds (?!all |them )([^;]+?) until you release them/g, ' holds all $1 messages until you release them'],
   [/, (\S+ messages until you release them)/g, ' and $1'],
+  ['its sender now has a different disk', 'its sender has a new disk and may have forgotten its promises'],
 ];
 
 /** Returns the same text for two lines that mean the same. `command` is the command that they answer. */

@@ -37,6 +37,7 @@ import { requestRejected } from '../../schema/session.js';
 import { parseFaultCommand, setLossRatio } from '../faults/fault-requests.js';
 import { paceNames } from '../../faults/pace.js';
 import { crashPointByWord, crashPointWords } from '../../views/faults/node-fault-kinds.js';
+import { faultUsageNote } from '../../views/faults/parse-fault.js';
 import { messageNamesForCrash } from '../../views/request-problems.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
 import { stripVTControlCharacters } from 'node:util';
@@ -255,6 +256,8 @@ function commandHint(text: string, state: State, facts: RunFacts): string {
   const preset = state.home.entries.find(({ target, name }) => target.type === 'preset' && name === text.trim());
   if (preset !== undefined) return `${preset.name}: ${preset.title}`;
   const form = commandUsageFor(text);
+  const note = faultUsageNote(form);
+  if (note !== '') return `${form}: ${note}`;
   const ways = argumentCompletions(text, state, facts);
   if (ways.length === 0) return form;
   const room = state.columns - widthOf(form) - 8;

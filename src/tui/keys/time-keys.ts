@@ -329,8 +329,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
   const found = find((atEvent ?? 0) - events.discarded) ?? find(0);
-  if (found === null)
-    return requestRejected(`Nothing in this run matches "${text}". Try something like ${examples()}.`);
+  if (found === null) return requestRejected(`Nothing in this run matches "${text}". Try ${examples()}.`);
   return parsedEffect((state, now) => goToEvent(state, now, found + events.discarded));
 }
 

@@ -5,6 +5,7 @@ import { type Glyphs, looks } from '../terminal/look.js';
 import { widthOf, wrapText } from '../terminal/width.js';
 import { ScrollingRows } from './page-view.js';
 import { propertyTerms } from '../../checker/verdict.js';
+import { faultUsageNote } from '../../views/faults/parse-fault.js';
 import { glossary, type GlossaryTerm } from '../../views/glossary.js';
 import { commandNotes, commandUsage } from '../keys/command-line.js';
 import type { KeyScope } from '../keys/key-row.js';
@@ -242,7 +243,7 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
     ...(screen === 'home' ? [terms, ...keys] : [...keys, terms]),
     {
       heading: 'Commands (type : first)',
-      lines: commandUsage.map((form) => ({ keys: form, text: commandNotes.get(form) ?? '' })),
+      lines: commandUsage.map((form) => ({ keys: form, text: commandNotes.get(form) ?? faultUsageNote(form) })),
     },
     { heading: 'Words that you can use in commands', lines: commandWordHelp },
     { heading: 'Marks and words', lines: symbolHelp },
@@ -250,4 +251,4 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
 }
 
 /** The explanation of a term in one line. `wrappedHelpLine` wraps it later. */
-const glossaryText = ({ text, screenLocation }: GlossaryTerm): string => `${text} Seen: ${screenLocation}.`;
+const glossaryText = ({ text, screenLocation }: GlossaryTerm): string => `${text} Where to see it: ${screenLocation}.`;

@@ -154,8 +154,8 @@ function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: Diagr
 function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
   const { ballotText, valueText } = diagramNames;
   const [who, where] = [voterNames(voters, diagramNames), ballotText(proposal.ballot)];
-  if (count > 1) return `${slotWords(decree, count)} are CHOSEN: ${who} accepted them in ${where}`;
-  return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted ${valueText(proposal.value)} in ${where}`;
+  if (count > 1) return `${slotWords(decree, count)} are CHOSEN: ${who} accepted them in ballot ${where}`;
+  return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted ${valueText(proposal.value)} in ballot ${where}`;
 }
 
 /**
@@ -251,10 +251,10 @@ const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
 };
 
 const lossWordsByState: { readonly [state in MessageState]?: string } = {
-  lost: 'lost on the way to',
-  refused: 'refused by',
-  held: 'held at',
-  'no receiver': 'not received by',
+  lost: 'message lost on the way to',
+  refused: 'message refused by',
+  held: 'message held at',
+  'no receiver': 'message not received by',
 };
 
 /** Describes the messages that did not arrive, grouped by their fate. */

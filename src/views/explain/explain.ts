@@ -26,7 +26,7 @@ import {
   explainSubmit,
   explainTimer,
 } from './other-events.js';
-import { type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
+import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
 import { ignoredReasonWords } from '../message-words.js';
 import { quorumWords } from '../words.js';
 import { VotingStatus } from './voting-status.js';
@@ -65,7 +65,8 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
       return explainProcessEvent(record, statusBefore, naming);
     case 'refused': {
       const from = record.message === null ? 'somebody unknown' : naming.label(record.message.from);
-      return [`${naming.label(record.node)} ignores a message from ${from}: ${refusalText(record, from)}.`];
+      const self = naming.label(record.node);
+      return [`${self} ignores a message from ${from}: ${refusalText(record, from, self)}.`];
     }
     case 'decree':
       return [`Decree ${record.decree} is open: a new instance of Paxos, with its own ballots and votes.`];
@@ -87,15 +88,15 @@ export function explainManualMoves(
   return words.map(({ from, to, type }) => {
     switch (how) {
       case 'twice':
-        return `The ${type} from ${from} to ${to} is in flight twice: Paxos must tolerate duplicate messages.`;
+        return `The ${messageNoun(type)} from ${from} to ${to} is in flight twice: Paxos must tolerate duplicates.`;
       case 'nobody':
-        return `${to} is not running: the ${type} from ${from} is lost.`;
+        return `${to} is not running: the ${messageNoun(type)} from ${from} is lost.`;
       case 'held':
-        return `The ${type} from ${from} is held at ${to} until you release it.`;
+        return `The ${messageNoun(type)} from ${from} is held at ${to} until you release it.`;
       case 'waits':
-        return `The ${type} from ${from} waits at ${to}.`;
+        return `The ${messageNoun(type)} from ${from} waits at ${to}.`;
       case 'put':
-        return `You inject ${/^a/.test(type) ? 'an' : 'a'} ${type} message from ${from} to ${to}.`;
+        return `You inject ${/^a/.test(type) ? 'an' : 'a'} ${messageNoun(type)} from ${from} to ${to}.`;
       default:
         return unreachable(how);
     }
@@ -136,18 +137,21 @@ function explainStep(step: StepToExplain): string[] {
   }
 }
 
-function refusalText({ reason }: RefusedDatagramRecord, from: string): string {
-  if (reason === 'not the disk of that seat') return `${from}'s disk was lost, along with all earlier promises`;
-  return reason === 'not for this disk' ? 'it is addressed to the old disk, which was lost' : reason;
+function refusalText({ reason }: RefusedDatagramRecord, from: string, self: string): string {
+  if (reason === 'not the disk of that seat')
+    return `${from}'s disk was lost, along with all earlier promises, so ${from} may no longer vote or propose`;
+  if (reason !== 'not for this disk') return reason;
+  return `it is meant for the old ${self}, whose disk was lost. With a new disk, ${self} counts as a different node`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
-  if (isPast) return [`${step.label(step.record.node)} gets a late message about decree ${message.decree}.`];
+  const self = step.label(step.record.node);
+  if (isPast) return [`${self} gets a late message about an earlier instance of Paxos (decree ${message.decree}).`];
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${step.label(record.node)} votes even though all earlier promises were lost with the disk.`];
+    return [`${self} votes even though ${self}'s disk was lost, along with all earlier promises.`];
   }
   switch (message.type) {
     case 'request':

@@ -16,17 +16,21 @@ export type StepToExplain = Naming & {
 export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<NodeId>): string =>
   formatList([...nodes].sort((a, b) => a - b).map(label));
 
+/** Returns a text such as "prepare message". A type that would read as an adjective is put in quotes. */
+export const messageNoun = (type: string): string =>
+  type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;
+
 /** Returns a text such as "2 of the 3 needed for a quorum". */
 export const quorumProgressText = (count: number, { quorumSize }: VotingStatus): string =>
   `${count} of the ${quorumSize} needed for a quorum`;
 
 /**
- * Returns the value with the node that first submitted it, as in "Oppenheimer, Amy's value". The submitter is left out
+ * Returns the value with the node that first submitted it, as in "Oppenheimer (Amy's value)". The submitter is left out
  * if it is `speaker`.
  */
 export function valueWithSubmitter(step: StepToExplain, value: string, speaker: NodeId): string {
   const owner = step.statusBefore.submitterByValue.get(value);
-  return owner === undefined || owner === speaker ? value : `${value}, ${step.label(owner)}'s value`;
+  return owner === undefined || owner === speaker ? value : `${value} (${step.label(owner)}'s value)`;
 }
 
 /**

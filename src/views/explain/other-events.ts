@@ -6,6 +6,7 @@ import type { ProcessRecord } from '../../schema/trace.js';
 import {
   chosenValuesText,
   knownDecisionText,
+  messageNoun,
   type StepToExplain,
   nodeNames,
   type Naming,
@@ -61,9 +62,8 @@ function explainNewBallot(step: StepToExplain): string[] {
   const self = step.label(record.node);
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
-  const asking =
-    `${self} picks ballot ${ballot}, which nobody has used yet, ` + `and asks ${nodeNames(step, asked)} to promise it`;
-  return [`${asking} (phase 1). A prepare carries no value.`];
+  const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare to`;
+  return [`${asking} ${nodeNames(step, asked)} (phase 1). It asks for a promise, and carries no value.`];
 }
 
 export function explainTimer(step: StepToExplain, timer: Timer): string[] {
@@ -156,7 +156,8 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${self} does not know the decision, so ${who} gets only ${self}'s last vote. A vote is not a decision.`,
+      `${self} is asked what was decided, but does not know. So ${who} gets only ${self}'s last vote, ` +
+        'which is not a decision.',
       ...inquiry,
     ];
   }
@@ -171,8 +172,8 @@ export function explainRestart(step: StepToExplain): string[] {
   const self = step.label(record.node);
   if (!input.canVote) {
     return [
-      `${self} restarts with an empty disk. A new vote could break a forgotten promise, so ${self} may no longer ` +
-        'vote or propose.',
+      `${self} restarts with an empty disk, and might now break an earlier promise or reuse an old ballot. ` +
+        `So ${self} may no longer vote or propose.`,
     ];
   }
   const { decree } = step.statusBefore;
@@ -183,19 +184,21 @@ export function explainRestart(step: StepToExplain): string[] {
   const gone = before === undefined ? [] : durableStateTexts(before, step).filter((each) => !kept.includes(each));
   const what = `${kept.length === 0 ? 'no promise and no vote' : formatList(kept)} on disk`;
   if (gone.length > 0) {
+    const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
     return [
-      `${self} restarts with ${what}, and has forgotten ${formatList(gone)}.`,
-      `The other nodes do not know this, and still rely on what ${self} had sent them.`,
+      `${self} restarts, and has forgotten ${formatList(gone)}. ${left}.`,
+      `The other nodes do not know what ${self} forgot, and still rely on what ${self} had sent them.`,
     ];
   }
   const why = `${self} wrote to disk before answering, so the other nodes can still rely on those answers`;
   return [`${self} restarts with ${what}${kept.length === 0 ? '' : `: ${why}`}.`, ...explainUsedRound(step, self)];
 }
 
-function explainUsedRound({ record: { input } }: StepToExplain, self: string): string[] {
+function explainUsedRound({ record: { input, node }, ballotText }: StepToExplain, self: string): string[] {
   const used = input.type === 'boot' ? input.recovered.findLast(({ type }) => type === 'round') : undefined;
   if (used?.type !== 'round') return [];
-  return [`Round ${used.round} is on disk, too. ${self} will use a higher round next, so no ballot is used twice.`];
+  const ballot = ballotText({ round: used.round, node });
+  return [`The disk also holds ${self}'s last ballot, ${ballot}. The next will be higher, so none is used twice.`];
 }
 
 function durableStateTexts(
@@ -242,7 +245,9 @@ export function explainLostMessages(
     const from = formatList([...new Set(copies.map((copy) => copy.from))]);
     const to = formatList([...new Set(copies.map((copy) => copy.to))]);
     const [noun, verb] =
-      copies.length === 1 ? [`The ${type}`, 'is'] : [formatQuantity(copies.length, `${type} message`), 'are'];
+      copies.length === 1
+        ? [`The ${messageNoun(type)}`, 'is']
+        : [formatQuantity(copies.length, messageNoun(type)), 'are'];
     return `${noun} from ${from} to ${to} ${verb} lost: ${lossConsequence(type, from, to)}.`;
   });
 }
@@ -256,12 +261,14 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accept':
       return `${to} ${to.includes(' and ') ? 'do' : 'does'} not vote`;
     case 'accepted':
-      return `each vote still counts, but ${to} ${to.includes(' and ') ? 'do' : 'does'} not know about it`;
+      return `a vote still counts, even if ${to} ${to.includes(' and ') ? 'do' : 'does'} not hear of it`;
     case 'rejected':
       return `${to} does not learn of the higher ballot, and asks again when a timer fires`;
     case 'decision':
       return `the value stays chosen, and ${to} can ask for it later`;
+    case 'query':
+      return 'a query asks what was decided, and its sender asks again when a timer fires';
     default:
-      return 'a timer sends the message again if a node still needs it';
+      return 'such a message is sent again later, if it is still needed';
   }
 }

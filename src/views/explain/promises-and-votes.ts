@@ -35,8 +35,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     return [`${self} gave up ${step.ballotText(ballot)} before this promise came. ${bound}`];
   }
   if (tally.phase !== 'preparing') {
-    if (tally.phase === 'over') return [`${self} knows what is chosen and needs no promise. ${bound}`];
-    const harm = statusBefore.isPaxosIntact ? ', which does no harm' : '';
+    if (tally.phase === 'over') return [`${self} already knows what is chosen, and ignores this promise. ${bound}`];
+    const harm = statusBefore.isPaxosIntact ? '. That does no harm: any quorum is enough to pick a safe value' : '';
     const late =
       accepted === null ? '' : ` The promise reports a vote for ${accepted.value}, but comes too late${harm}.`;
     return [`${self} has a quorum and is in phase 2: ${sender}'s promise is not needed. ${bound}${late}`];
@@ -62,8 +62,9 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof = `no promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
-    return [`${self} has a quorum, but no value to propose${statusBefore.isPaxosIntact ? `: ${proof}` : ''}.`];
+    const proof = `No promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
+    const why = ` ${self} started this ballot only to find out whether a value was chosen. ${proof}.`;
+    return [`${self} has a quorum, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
   const count =
@@ -72,8 +73,8 @@ function explainPromiseCount(
   const report = proposalsInPromises.find((each) => each.reporter === from);
   if (report === undefined) return [count];
   const { proposal } = report;
-  const what = `${step.label(from)} reports ${proposal.value}, accepted in ${step.ballotText(proposal.ballot)}`;
-  return [count, `${what}: unless another promise reports a higher ballot, ${self} must propose ${proposal.value}.`];
+  const what = `${step.label(from)} reports a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
+  return [count, `${what}. Unless another promise reports a higher ballot, ${self} must propose ${proposal.value}.`];
 }
 
 function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises }: BallotProgress): string[] {
@@ -86,11 +87,12 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = 'None of them has accepted anything';
-      return [quorum, `${none}: no lower ballot has chosen a value, and none ever will. So ${free}.`];
+      const none = 'None of them has accepted anything, and they now reject lower ballots';
+      return [quorum, `${none}, so no lower ballot can ever get a quorum of votes. That is why ${free}.`];
     }
-    const truth = statusBefore.chosenProposals.length === 0 ? '' : ` In fact ${chosenValuesText(statusBefore)} chosen.`;
-    return [quorum, `None of them reports a value, so ${free}.${truth}`];
+    if (statusBefore.chosenProposals.length === 0) return [quorum, `None of them reports a value, so ${free}.`];
+    const truth = `${chosenValuesText(statusBefore)} already chosen, but these promises do not show it`;
+    return [quorum, `None of them reports a value, so ${self} feels free to propose ${own ?? 'a value'}. ${truth}.`];
   }
   const { proposal, reporter } = highest;
   const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters: ' : '';
@@ -102,11 +104,11 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   );
   const who = several === '' ? step.label(reporter) : reporters;
   const verb = who.includes(' and ') ? 'report' : 'reports';
-  const reported = `${several}${who} ${verb} ${proposal.value}, accepted in ${step.ballotText(proposal.ballot)}.`;
+  const vote = `a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
+  const reported = `${several}${who} ${verb} ${vote}.`;
   const may = `${self} cannot rule out that this value is already chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
-  const comma = value === proposal.value ? '' : ',';
-  const notOwn = own === null || own === proposal.value ? '' : `${comma} and not ${self}'s own ${own}`;
+  const notOwn = own === null || own === proposal.value ? '' : ` instead of ${self}'s own ${own}`;
   return [quorum, reported, `${may}, so ${self} must propose ${value}${notOwn}.`];
 }
 
@@ -136,7 +138,9 @@ export function explainAccepted(
     return [`${self} has ${quorum}. Now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
   }
   const noun = voters.length === 1 ? 'vote' : 'votes';
-  const votes = `${self} has the ${noun} of ${nodeNames(step, voters)} for ${proposal.value} in ballot ${ballot}`;
+  const isOwn = voters.length === 1 && from === record.node;
+  const whose = isOwn ? `${self}'s own vote` : `the ${noun} of ${nodeNames(step, voters)}`;
+  const votes = `${self} has ${whose} for ${proposal.value} in ballot ${ballot}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
 
@@ -144,9 +148,11 @@ export function explainAccepted(
 function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, proposal: Proposal): string {
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
-  if (statusBefore.isChosen(proposal.value)) return ` ${proposal.value} is chosen, but ${self} cannot know that yet.`;
+  if (statusBefore.isChosen(proposal.value))
+    return ` A quorum has in fact chosen ${proposal.value}, but ${self} has not received enough votes to know that.`;
   const other = `${chosenValuesText(statusBefore)} chosen, though ${self} does not know it`;
-  return statusBefore.isPaxosIntact ? ` These votes will never reach a quorum: ${other}.` : ` Meanwhile ${other}.`;
+  const never = ' This ballot will never get a quorum, because too many acceptors have promised a higher one.';
+  return `${statusBefore.isPaxosIntact ? never : ''} Meanwhile ${other}.`;
 }
 
 export function explainRejected(
@@ -161,7 +167,8 @@ export function explainRejected(
   const higher = step.ballotText(promised);
   if (tally !== undefined && hasEffect(step.record, 'preempted')) {
     return [
-      `${self} hears that ${sender} rejected ${step.ballotText(ballot)} after promising the higher ballot ${higher}.`,
+      `${self} hears that ${sender} has promised the higher ballot ${higher} ` +
+        `and therefore rejected ${step.ballotText(ballot)}.`,
       explainPreemption(step, tally),
     ];
   }
@@ -187,7 +194,7 @@ function explainPreemption(step: StepToExplain, { ballot }: BallotProgress): str
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
   const next = 'tries a higher ballot when the back-off timer fires';
-  return `${self} gives up ${name}, and ${next}. Votes for ${name} still count.`;
+  return `${self} gives up ${name}, and ${next}. Any votes already cast in ${name} can still add up to a quorum.`;
 }
 
 // Explains what a prepare and an accept mean to an acceptor.
@@ -204,8 +211,8 @@ export function explainPrepare(
   const asked = step.ballotText(ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
-    const why = `${self} has promised ${higherBallotText(step, rejection.promised, ballot)}, and keeps that promise`;
-    return [`${self} rejects ballot ${asked} of ${step.label(from)}: ${why}.`];
+    const why = `${self} has promised the higher ballot ${step.ballotText(rejection.promised)}`;
+    return [`${self} rejects ballot ${asked}, because ${why}${sameRoundText(step, rejection.promised, ballot)}.`];
   }
   if (promised !== null && isSameBallot(promised, ballot)) {
     return [`${self} has already promised ${asked} and repeats the promise: being asked twice does no harm.`];
@@ -251,9 +258,9 @@ export function explainAccept(
     const rival = step.label(rejection.promised.node);
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
-      `${self} rejects ${step.label(from)}'s accept of ${proposal.value}: ${why}.`,
-      `That promise told ${rival} what ${self} had accepted so far. Voting in a lower ballot now would make that ` +
-        'report false.',
+      `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
+      `${rival} picks a value from the votes that the promises report. If ${self} voted in a lower ballot now, ` +
+        `${rival} would miss that vote.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -261,7 +268,10 @@ export function explainAccept(
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;
   const despite = isBelow ? `, although ${self} has promised ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
-    return [`${self} claims to accept ${proposal.value} in ballot ${ballot}${despite}, but does not store the vote.`];
+    return [
+      `${self} claims to accept ${proposal.value} in ballot ${ballot}${despite}.`,
+      `${self} sends this vote without storing it.`,
+    ];
   if (!isVote) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write this to disk`;
     return [`${what}: a crash would make ${self} forget it.`, ...explainVoteCount(step, proposal)];
@@ -307,14 +317,16 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     if (other === undefined || chosen !== null)
       return [`${votes} in ${ballot}; a value needs ${quorumSize} to be chosen.`];
     const already = `${other.value} was already chosen in ${step.ballotText(other.ballot)}`;
-    if (isPaxosIntact) return [`${votes} in ${ballot}. This ballot will never get ${quorumSize} votes: ${already}.`];
-    return [`${votes} in ${ballot}; with ${quorumSize} votes, a second value would be chosen: ${already}.`];
+    const outlook = isPaxosIntact
+      ? `Too many acceptors have promised a higher ballot, so ${ballot} will never get ${quorumSize} votes`
+      : `If ${ballot} gets ${quorumSize} votes, a second value will be chosen`;
+    return [`${votes} in ${ballot}, but ${already}. ${outlook}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
     const again = `the value chosen in ${step.ballotText(chosen.ballot)} is chosen again`;
     return [
-      `${who} ${voters.length === 1 ? 'is' : 'are'} a quorum in ${ballot}, too: ` +
+      `Ballot ${ballot} now has a quorum of votes, too (${who}): ` +
         `${again}${isPaxosIntact ? ', and no other value can ever be chosen' : ''}.`,
     ];
   }

@@ -44,7 +44,10 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const self = step.label(record.node);
   const what = `${self} believes that ${value} is chosen in ballot ${step.ballotText(ballot)}`;
   const heard = `${votesText(step, voters)}: ${quorumProgressText(voters.length, statusBefore)}`;
-  const why = message?.type === 'promise' ? ' A promise reports only a single vote, not a decision.' : '';
+  const why =
+    message?.type === 'promise'
+      ? ` ${self} relies on ${step.label(from)}'s promise, but a promise reports only a single vote, not a decision.`
+      : '';
   return [`${what}, but has ${heard}. That proves nothing.${why}`];
 }
 
@@ -100,11 +103,11 @@ function explainIgnoredPromise(
   if (highest === null || highest.proposal.value === proposal.value) return null;
   const { value, ballot } = highest.proposal;
   const self = step.label(step.record.node);
-  const reported = `${step.label(highest.reporter)} reports ${value}, accepted in ${step.ballotText(ballot)}`;
-  const bound = reports.length > 1 ? ' (the highest ballot reported)' : '';
+  const reported = `${step.label(highest.reporter)} reports a vote for ${value} in ballot ${step.ballotText(ballot)}`;
+  const bound = reports.length > 1 ? ', and nobody reports a higher ballot' : '';
   return [
-    `${self} has a quorum of promises, and ${reported}${bound}. This value may already be chosen, so ${self} must ` +
-      `propose ${value}.`,
+    `${self} has a quorum of promises. ${reported}${bound}. ${value} may already be chosen, so ${self} must ` +
+      'propose it.',
     `Instead, ${self} proposes ${proposal.value}.`,
   ];
 }
@@ -141,8 +144,8 @@ function explainFalseQueryReply(step: StepToExplain, from: NodeId, message: Mess
   if (message?.type !== 'query' || decision === null || step.statusBefore.hasLearned(step.record.node)) return null;
   const self = step.label(step.record.node);
   return [
-    `${self} does not know what is chosen, but sends ${step.label(from)} a vote for ` +
-      `${decision.proposal.value} as if it were a decision.`,
+    `${self} does not know the decision, but tells ${step.label(from)} that ${decision.proposal.value} is chosen. ` +
+      `${self} treats a single vote as if it were a decision.`,
   ];
 }
 

@@ -207,13 +207,13 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       fault: { type: 'disk-lies', lies: false },
       verb: 'honest',
       has: 'an honest disk',
-      effect: 'all confirmed writes are now really on disk',
+      effect: 'the writes that it confirms survive a crash',
     },
     breaksPaxos: true,
     panelSentence: 'A crash loses confirmed writes. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
-      if (storage === 'memory') return `${label} has no disk that could lie: this run keeps its data in memory`;
+      if (storage === 'memory') return `${label} has no disk that could lose writes: this run keeps its data in memory`;
       return lies && configuration.clients.includes(node) ? `${label} is a client and keeps nothing on disk` : null;
     },
   }),
@@ -312,12 +312,20 @@ export const crashCommandArguments = ({ point, on, nth }: Crash, label: string):
   `${label} ${point === 'torn-persist' ? 'torn' : point} ${ruleTypeName(on)}${nth === 1 ? '' : ` ${nth}`}`;
 
 const plannedCrashText = ({ point, on, nth }: Crash): string =>
-  `will crash ${crashPointTexts[point](nth === 1 ? `its next ${on}` : `${on} number ${nth} from now`)}`;
+  `will crash ${crashPointTexts[point](upcomingMessageText(messageName(on), nth))}`;
+
+/** Returns "the next accept message", or a text such as "the 2nd accept message from now". */
+function upcomingMessageText(name: string, nth: number): string {
+  if (nth === 1) return `the next ${name} message`;
+  const isTeen = Math.floor(nth / 10) % 10 === 1;
+  const suffix = isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][nth % 10] ?? 'th');
+  return `the ${nth}${suffix} ${name} message from now`;
+}
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
-  'before-persist': (which) => `at ${which}, before its answer is on disk`,
-  'torn-persist': (which) => `at ${which}, halfway through writing its answer to disk`,
-  'after-persist': (which) => `at ${which}, when its answer is on disk but not yet sent`,
+  'before-persist': (which) => `on ${which}, before writing to disk`,
+  'torn-persist': (which) => `on ${which}, halfway through writing to disk`,
+  'after-persist': (which) => `on ${which}, after writing to disk but before replying`,
   'before-send': (which) => `before it sends ${which}`,
 };
 
@@ -331,7 +339,7 @@ function parsePlannedCrash(
   if (!node.ok) return node;
   const where = crashPointByWord[point];
   if (where === undefined) {
-    const all = crashPointWords.join(', ');
+    const all = crashPointWords.map((word) => (word === 'torn' ? 'torn (during the disk write)' : word)).join(', ');
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

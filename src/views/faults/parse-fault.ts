@@ -35,11 +35,15 @@ export const faultUsage: readonly string[] = [
   'delay 80-120ms [FROM -> TO] [of TYPE]',
   'duplicate 20% [FROM -> TO] [of TYPE]',
   'reorder 30% [FROM -> TO] [of TYPE]',
-  'cut FROM -> TO | cut NODE',
-  'partition NODE NODE | NODE NODE NODE',
+  'cut FROM -> TO | cut NODE (all its links)',
+  'partition NODE NODE | NODE NODE (type | between groups)',
   'hold [TYPE] [FROM -> TO]',
   ...nodeFaultUsage,
 ];
+
+/** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
+export const faultUsageNote = (usage: string): string =>
+  usage.startsWith('burst ') ? 'chance per message that a burst starts (5%), ends (25%), loses the message (100%)' : '';
 
 /** Defaults for a burst. On average, a burst loses four messages in a row. */
 const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
@@ -157,7 +161,7 @@ function parseDelay([amount = '', ...place]: readonly string[], names: NamedNode
 function parseCut(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   if (words.includes('of'))
     return requestRejected(
-      'A cut stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
+      '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
     );
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))
@@ -177,7 +181,7 @@ function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fau
     return parseLinkFault({ kind: 'hold' }, place, names);
   }
   if (place.includes('of'))
-    return requestRejected('Name the message types only once: before the nodes, or after "of".');
+    return requestRejected('Name the message types only once: "hold TYPE FROM -> TO", or "hold FROM -> TO of TYPE".');
   return parseLinkFault({ kind: 'hold' }, [...place, 'of', ...types], names);
 }
 

@@ -48,7 +48,7 @@ describe('the outcome', () => {
       expect(playground.playCommand(command)).toBeNull();
     }
     expect(playground.state().playedCommands.at(-1)?.explanation.join(' ')).toContain(
-      "Amy must propose Barbie, Eva's value",
+      "Amy must propose Barbie (Eva's value)",
     );
     expect(playground.state().scenarioProgress).toBeNull();
   });

@@ -217,7 +217,7 @@ describe('processes and disks by hand', () => {
 
   test('a vote of a wiped acceptor is refused', () => {
     expect(lastSaid('restart a2 wiped', 'inject a2->l5 accepted 1.p0 = x', 'deliver a2->l5 accepted')).toEqual([
-      'l5 refuses a datagram from a2: its sender now has a different disk',
+      'l5 refuses a datagram from a2: its sender has a new disk and may have forgotten its promises',
     ]);
   });
 

@@ -260,8 +260,8 @@ describe('users, faults and refusals', () => {
     expect(logOf(script.records, 'warning')).toEqual([
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: it is not a valid message',
       'a2 refuses 900 datagrams, the last one from 127.0.0.1:5000: it is not a valid message',
-      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: other version (message ' +
-        '41), so start all nodes with the same version of paxos-tui',
+      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: its sender runs another version ' +
+        '(unknown message type 41), so start all nodes with the same version of paxos-tui',
     ]);
   });
 
