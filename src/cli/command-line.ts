@@ -34,21 +34,25 @@ const helpText = `
 Examples:
   paxos-tui                            choose from a menu: learn, run, break
   paxos-tui tour                       learn Paxos in ten minutes
-  paxos-tui run2                       run a cluster of nineteen processes
+  paxos-tui run2                       run the preset run2 (nineteen processes)
   paxos-tui run2 --set loss=20%        lose a fifth of all messages
   paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
   paxos-tui ./mine.yaml                run your own preset
   paxos-tui ./run.sh                   read the cluster from a run script; the
                                        script itself is not executed
   paxos-tui run3 --headless            print the log and a verdict
-  paxos-tui run3 --json > run3.ndjson  save the trace, one record per line
+  paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
 Exit codes:
-  0 the preset's expectation held        1 a property was violated
-  2 bad usage or input                   3 the expectation failed
-  4 the verdict is unknown               5 check: replay differs from recording
+  0 the run had the outcome that its preset expects, such as a decision
+  1 a property was violated
+  2 bad usage or input
+  3 the run did not have the expected outcome
+  4 the verdict is unknown
+  5 "paxos-tui check" repeated a recorded run and got different steps
   70 an internal error
-  129, 130, 143 ended by a signal        141 the output pipe was closed
+  129, 130, 143 ended by a signal
+  141 the output pipe was closed
 `;
 
 /** Runs the command line. Resolves to the exit code. */
@@ -154,9 +158,10 @@ function createProgram(version: string): Command {
     .argument('[preset]', "a preset's name, or a file: preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf")
     .option(
       '--headless',
-      "no dashboard: print the log and a verdict, and exit when the preset's expectation holds or fails",
+      'no dashboard: print the log and a verdict; exit once the run reaches or misses the outcome that the preset ' +
+        'expects, such as a decision',
     )
-    .option('--json', 'no dashboard: print the trace as NDJSON, and the verdict on stderr')
+    .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
     .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
     .addOption(new Option('--pace <pace>', 'speed of the run (default with --headless: full)').choices(paceNames))
@@ -180,7 +185,7 @@ function createProgram(version: string): Command {
     )
     .option('--no-color', 'no colours (same as setting NO_COLOR)')
     .option('--ascii', 'draw with ASCII characters only (default: depends on the terminal and locale)')
-    .option('--no-ascii', 'draw lines and arrows even if the locale is not UTF-8')
+    .option('--no-ascii', 'always draw with Unicode lines and arrows, whatever the locale')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .helpCommand(false)

@@ -143,8 +143,8 @@ export class WebSocketHub {
     };
     let hello: HelloFrame | null = null;
     const refuseFrame = (): void => {
-      const name = hello === null ? 'a worker' : `the worker of node ${hello.node}`;
-      this.#noteOnce(`frame of ${name}`, `${name} sent an invalid frame, so its connection was closed`);
+      const name = hello === null ? "a node's process" : `the process of node ${hello.node}`;
+      this.#noteOnce(`frame of ${name}`, `${name} sent invalid data to paxos-tui, so it was disconnected`);
       socket.removeAllListeners('message');
       socket.terminate();
     };
@@ -174,7 +174,7 @@ export class WebSocketHub {
       unsubscribe();
     });
     const refuseFrame = (): void => {
-      this.#noteOnce('frame of a viewer', 'another dashboard sent an invalid frame, so it was disconnected');
+      this.#noteOnce('frame of a viewer', 'another dashboard sent invalid data, so it was disconnected');
       socket.removeAllListeners('message');
       socket.close(1008, 'this frame is invalid');
     };

@@ -38,6 +38,8 @@ const chunkBytes = 256 * 1024;
  */
 const listenerProgressTimeoutMs = 1_000;
 
+const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
+
 export class Journal {
   readonly #listeners = new Set<BatchListener>();
   readonly #catchingUp = new Set<Promise<void>>();
@@ -180,7 +182,7 @@ export class Journal {
     const bytes = Buffer.from(`${lines.join('\n')}\n`);
     let reason: string | null = null;
     if (this.#writtenBytes + bytes.length > this.limits.bytes)
-      reason = `it has reached the limit of ${this.limits.bytes} bytes`;
+      reason = `it has reached the limit of ${sizeText(this.limits.bytes)}`;
     else if (this.#writtenRecords + lines.length > this.limits.records)
       reason = `it has reached the limit of ${this.limits.records} records`;
     else {

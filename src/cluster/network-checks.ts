@@ -152,7 +152,8 @@ function receivesOwnDatagram(sender: Socket, receiver: Socket, { address, port }
 
 function probeErrorReason(error: NodeJS.ErrnoException, place: string): string {
   const { code } = error;
-  if (code === 'EADDRNOTAVAIL' || code === 'ENODEV') return 'no active interface has this address';
+  if (code === 'EADDRNOTAVAIL' || code === 'ENODEV')
+    return 'this computer has no active network interface with that address';
   if (code === 'EADDRINUSE') return `another program has exclusive use of ${place}`;
   if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH') return `there is no route to the group ${place}`;
   return `the group ${place} is not available (${errorReason(error)})`;

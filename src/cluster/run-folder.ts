@@ -302,8 +302,8 @@ export function startRunFolderGuard(options: {
   /** Returns the journal. If the guard exits unexpectedly, a warning is recorded in it. */
   readonly journal: () => Journal;
   /**
-   * The end of the warning "if this program is killed, ...", for example "workers may keep running". The user gets this
-   * warning if the guard exits unexpectedly.
+   * The end of the warning "if this program is killed, ...", for example "the nodes may keep running". The user gets
+   * this warning if the guard exits unexpectedly.
    */
   readonly leftoverWarning: string;
 }): OrphanGuard {
@@ -314,7 +314,10 @@ export function startRunFolderGuard(options: {
     runFolder: folder.path,
     attachTerminal: false,
     onUnexpectedExit: () =>
-      journal().note('warning', `the cleanup process has exited: if this program is killed, ${leftoverWarning}`),
+      journal().note(
+        'warning',
+        `the helper process that cleans up after paxos-tui has exited; if this program is killed, ${leftoverWarning}`,
+      ),
   });
   teardown.add(() => guard.dismiss());
   teardown.add(makeRunFolder(folder));

@@ -40,7 +40,7 @@ export function authorizeConnection(request: IncomingMessage, tokens: Tokens, ha
     return {
       admittedAs: 'nobody',
       status: '403 Forbidden',
-      reason: 'a connection from a web page (it had an Origin header)',
+      reason: 'a connection from a web page (recognised by the Origin header that browsers add)',
     };
   }
   const control = /^Bearer (.+)$/.exec(request.headers.authorization ?? '')?.[1];

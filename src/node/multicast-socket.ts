@@ -86,7 +86,8 @@ function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']):
   });
 }
 
-const noInterfaceText = 'no active interface has this address; choose another interface, or bring this one up';
+const noInterfaceText =
+  'this computer has no such network interface, or it is down; choose another one, or bring it up';
 const noRouteText = 'the interface has no route to that group';
 
 const errorReasons: { readonly [code: string]: string } = {

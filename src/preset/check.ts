@@ -216,7 +216,8 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
     // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
-    const wish = replicas === count ? 'one per process' : `or ${replicas} for just the replicas`;
+    const wish =
+      replicas === count ? 'one per process' : `one per replica and client, or ${replicas} for just the replicas`;
     return { path, text: `expected ${count} ports, ${wish}, found ${ports.length}` };
   }
   const again = ports.findIndex((port, index) => ports.indexOf(port) < index);
@@ -227,7 +228,10 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
   if (untold === undefined) return null;
-  return { path: ['title'], text: `the title must mention every broken version in "quirks": add ${untold}` };
+  return {
+    path: ['title'],
+    text: `add "${untold}" to the title, so that nobody runs this broken version of Paxos by accident`,
+  };
 }
 
 // Converts the faults in a preset, and checks the nodes that they name.

@@ -11,6 +11,7 @@ import {
   oneOfShape,
   ratioShape,
   sectionShape,
+  slowedDownNote,
   wholeNumberShape,
 } from './quantities.js';
 import { bugNames } from '../paxos/bugs.js';
@@ -35,7 +36,10 @@ export const titleFieldShapes = {
     'What this preset teaches, in one sentence.',
   ),
   lesson: v.optional(
-    describe(wholeNumberShape(1, 999), 'Position in the list of presets. Presets without one come last.'),
+    describe(
+      wholeNumberShape(1, 999),
+      'A number that sorts the list of presets, lowest first. Presets without this key come last.',
+    ),
   ),
 };
 
@@ -49,7 +53,7 @@ export const udpTransportFieldShapes = {
           describe(
             v.union(
               [portShape, v.array(portShape, expectedMessage('a list of ports'))],
-              expectedMessage('the first port, or a list of ports'),
+              expectedMessage('a port number (the first of a range), or a list of ports'),
             ),
             'The first port of a range, or a list with one port for each node and client. Default: free ports.',
           ),
@@ -70,11 +74,18 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
     ),
     'disk',
   ),
-  pace: v.optional(describe(oneOfShape(paceNames), 'Speed of the run in the dashboard.'), 'normal'),
+  pace: v.optional(
+    describe(
+      oneOfShape(paceNames),
+      'Speed of the run in the dashboard. "full" is real time; the others slow the run down so that you can follow it.',
+    ),
+    'normal',
+  ),
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a headless run. Timed faults may hit other steps of the protocol if this speed differs from "pace".',
+      'Speed of a run without the dashboard (--headless). The key "pace" sets the speed with the dashboard. If the ' +
+        'two differ, a fault that is planned for a fixed time may not happen at the same step of Paxos in both runs.',
     ),
     'full',
   ),
@@ -112,7 +123,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of quirks')),
-      'Names of broken versions of Paxos (see the gallery) for all nodes to run. The title must contain each name.',
+      'Broken versions of Paxos that all nodes run ("paxos-tui gallery" lists them). Write each name in the "title" ' +
+        'of this preset too, so that nobody runs a broken version by accident.',
     ),
     [],
   ),
@@ -129,4 +141,7 @@ export const traceLevelFieldShape = {
   ),
 };
 
-export const runTimeLimitShape = v.optional(durationShape('Time limit of a headless run, at full pace.'), '10s');
+export const runTimeLimitShape = v.optional(
+  durationShape(`Time limit of a run without the dashboard (--headless). ${slowedDownNote}`),
+  '10s',
+);

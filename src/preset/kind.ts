@@ -21,11 +21,11 @@ export function presetKindOf(data: unknown): PresetKindResult {
     return multicastKindOf(replicas, ofLog);
   }
   if (ofDecrees !== undefined && replicas !== undefined) {
-    const text = `cannot mix ${replicas} and ${ofDecrees}: a cluster has either replicas or separate roles`;
+    const text = `cannot mix ${replicas} and ${ofDecrees}: each replica is already proposer, acceptor and learner`;
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
-    const text = `this setting is only for a cluster of replicas, but this cluster has ${ofDecrees}`;
+    const text = `this setting is only for a cluster of replicas, but this cluster has separate ${ofDecrees}`;
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };

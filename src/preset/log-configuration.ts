@@ -42,15 +42,22 @@ const memberCountOf = ({ f, nodes }: LogShape): number => nodes.replicas ?? 2 * 
 
 function problemOfMembers({ f, nodes: { replicas, joiners }, ...shape }: LogShape): Problem | null {
   if (f === undefined && replicas === undefined) {
-    return { path: ['nodes', 'replicas'], text: 'is missing; give the number of replicas, or set f instead' };
+    return {
+      path: ['nodes', 'replicas'],
+      text: 'the number of replicas is missing; give it here, or set f (how many replicas may fail)',
+    };
   }
   if (f !== undefined && replicas !== undefined && replicas !== 2 * f + 1) {
-    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}: change one of the two, or remove f`;
+    const advice = 'change this number, or change or remove f';
+    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}; ${advice}`;
     return { path: ['nodes', 'replicas'], text };
   }
   const sum = memberCountOf({ f, nodes: { replicas, joiners }, ...shape }) + joiners;
   if (sum <= nodesPerRoleMax) return null;
-  return { path: ['nodes', 'joiners'], text: `expected at most ${nodesPerRoleMax} replicas and joiners, found ${sum}` };
+  return {
+    path: ['nodes', 'joiners'],
+    text: `expected at most ${nodesPerRoleMax} replicas, including those that join later, found ${sum}`,
+  };
 }
 
 /**
@@ -100,7 +107,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
     }
     if (!hasValidSessionEnd(client)) {
       const reason = 'a client cannot send operations after it ends its session';
-      const text = `expected ${endSessionCommand} only once, at the end of a lane: ${reason}`;
+      const text = `${endSessionCommand} may be sent only once, as the last operation of its list, since ${reason}`;
       return { path: [...path, 'lanes'], text };
     }
   }

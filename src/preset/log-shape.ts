@@ -21,6 +21,7 @@ import {
   oneOfShape,
   ratioShape,
   sectionShape,
+  slowedDownNote,
   wholeNumberShape,
 } from './quantities.js';
 
@@ -73,7 +74,7 @@ const clientShape = v.pipe(
     ),
     lanes: v.optional(
       describe(
-        v.array(laneShape, expectedMessage('a list of lanes, each a list of operations')),
+        v.array(laneShape, expectedMessage('lists of operations inside a list, such as [[put A 9, get A], [get B]]')),
         'Lists of operations. Within a list, an operation is sent when the previous one ' +
           'is answered. $client is replaced by the number of the client, counting from 0.',
       ),
@@ -81,26 +82,30 @@ const clientShape = v.pipe(
     keys: v.optional(
       describe(
         v.array(singleLineShape('a word'), expectedMessage('a list of words')),
-        'The lanes are repeated for each of these words, with $key replaced by the word.',
+        'A list of words, such as [A, B]. The client sends the operations under "lanes" once for each word, with ' +
+          '$key replaced by that word. So "get $key" becomes "get A" and "get B".',
       ),
     ),
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'How many times each lane is repeated. $number is replaced by 1, 2, 3 and so on.',
+        'How many times the client sends each list of operations under "lanes". If an operation contains $number, ' +
+          'this becomes 1 the first time, 2 the second time, and so on.',
       ),
     ),
-    pause: v.optional(delayShape('Pause before each operation, at full pace: 90ms, or 0ms-200ms for a random pause.')),
+    pause: v.optional(
+      delayShape(`Pause before each operation: 90ms, or 0ms-200ms for a random pause. ${slowedDownNote}`),
+    ),
     load: v.optional(describe(clientLoadShape, 'Random operations, each sent as soon as an earlier one is answered.')),
-    after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
+    after: v.optional(durationShape(`How long the client waits before its first request. ${slowedDownNote}`), '0ms'),
   }),
   v.check(
     ({ lanes, load }) => lanes === undefined || load === undefined,
-    'a client can have "lanes" or "load", but not both',
+    'a client can have "lanes" (operations that you list) or "load" (random operations), but not both',
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    `${laneKeys.join(', ')} can only be used with "lanes"`,
+    'the settings "keys", "times" and "pause" apply to the operations listed under "lanes", but this client has none',
   ),
 );
 
@@ -111,7 +116,9 @@ const quorumSizeShape = (phase: 1 | 2) =>
   );
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
-const quorumsMessage = expectedMessage('two quorum sizes such as 4+2, or a mapping with phase1, phase2');
+const quorumsMessage = expectedMessage(
+  'the quorum sizes of phase 1 and phase 2, written as 4+2 or {phase1: 4, phase2: 2}',
+);
 
 /** The shape of the quorum sizes in a membership command, such as `4+2`. */
 const quorumsTextShape = v.pipe(
@@ -128,7 +135,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'Maximum number of slots in flight. A membership change takes effect that many slots later.',
+      'How many slots the leader may work on at the same time. A change of the members takes effect this many ' +
+        'slots after the slot in which it is decided.',
     ),
     defaultLogSettings.window,
   ),
@@ -146,7 +154,7 @@ const logSettingsShape = sectionShape({
         [quorumsTextShape, sectionShape({ phase1: quorumSizeShape(1), phase2: quorumSizeShape(2) })],
         quorumsMessage,
       ),
-      'Quorum sizes of phase 1 and phase 2, such as 4+2. Default: majorities.',
+      'Quorum sizes: 4+2 means 4 replicas in phase 1 and 2 in phase 2. Default: majorities.',
     ),
   ),
   'skip-slot': v.optional(
@@ -155,7 +163,7 @@ const logSettingsShape = sectionShape({
   'log-dir': v.optional(
     describe(
       singleLineShape('a folder'),
-      'Folder for the chat log of each replica: learner0.txt, learner1.txt and so on.',
+      'Folder in which each replica writes the chat messages that it has learned: learner0.txt, learner1.txt, ...',
     ),
   ),
 });
@@ -174,7 +182,8 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are members from the start. They get the lowest ids, before joiners and clients.',
+            'Number of replicas that are members from the start. They get the lowest ids, followed by the replicas ' +
+              'that join later, and then the clients.',
           ),
         ),
         joiners: v.optional(
@@ -196,7 +205,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Clients, one process each. A client without "lanes" or "load" sends what you type.',
+      'Each client runs in its own process. It sends the operations that you list under "lanes", or random ones if ' +
+        'it has "load". With neither key, it sends what you type.',
     ),
     [],
   ),
@@ -215,7 +225,7 @@ export const logShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What a headless run must achieve to exit with code 0.',
+      'What a run without the dashboard (--headless) must achieve to exit with code 0.',
     ),
     {},
   ),

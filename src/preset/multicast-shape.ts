@@ -5,7 +5,15 @@ import { bytesOfText } from '../paxos/broadcast/value-bytes.js';
 import { batchLengthMax, operationLengthMax } from '../paxos/command.js';
 import { titleFieldShapes, traceLevelFieldShape, runTimeLimitShape, runSettingFieldShapes } from './common-shape.js';
 import { idInGroupMax, labelledNodeNaming } from './preset-faults.js';
-import { describe, durationShape, expectedMessage, oneOfShape, sectionShape, wholeNumberShape } from './quantities.js';
+import {
+  describe,
+  durationShape,
+  expectedMessage,
+  oneOfShape,
+  sectionShape,
+  slowedDownNote,
+  wholeNumberShape,
+} from './quantities.js';
 
 export const defaultBroadcastSettings = { window: 64, batchMax: 256, acceptorsMax: 3 };
 
@@ -36,11 +44,11 @@ const clientShape = sectionShape({
         [valueCountShape, v.array(valueShape, expectedMessage('a list of values'))],
         expectedMessage(`a whole number from 0 to ${valuesMax}, or a list of values`),
       ),
-      'Values to submit: a list of lines, or a count of random ' +
-        'numbers (each from 0 to 32767). Default: the top-level `values`.',
+      'What this client submits. Give a list of values, or say how many random numbers (from 0 to 32767) it submits. ' +
+        'Default: the key "values" outside of "clients".',
     ),
   ),
-  after: v.optional(durationShape('Time before the first request, at full pace.'), '0ms'),
+  after: v.optional(durationShape(`How long the client waits before its first request. ${slowedDownNote}`), '0ms'),
 });
 
 const nodeCountShape = (role: string) =>
@@ -93,14 +101,15 @@ const transportShape = sectionShape({
   groups: v.optional(
     describe(
       groupAddressesShape,
-      'Groups and ports. Default: different for each run, so that runs do not disturb each other.',
+      'The multicast address and port of each role. Default: different for each run, so that runs do not disturb ' +
+        'each other.',
     ),
   ),
 });
 
 const broadcastSettingsShape = sectionShape({
   window: v.optional(
-    describe(wholeNumberShape(1, 10_000), 'Maximum number of slots in flight.'),
+    describe(wholeNumberShape(1, 10_000), 'How many slots the leader may work on at the same time.'),
     defaultBroadcastSettings.window,
   ),
   batch: v.optional(
@@ -145,7 +154,7 @@ export const multicastShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(idInGroupMax, expectedMessage(`at most ${idInGroupMax} clients`)),
       ),
-      'Clients, one process each: c1, c2 and so on.',
+      'Each client (c1, c2 and so on) runs in its own process.',
     ),
     [{}],
   ),
@@ -165,7 +174,7 @@ export const multicastShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What a headless run must achieve to exit with code 0.',
+      'What a run without the dashboard (--headless) must achieve to exit with code 0.',
     ),
     {},
   ),

@@ -16,6 +16,7 @@ import {
   oneOfShape,
   ratioShape,
   sectionShape,
+  slowedDownNote,
   wholeNumberShape,
 } from './quantities.js';
 import { quote } from './problem.js';
@@ -42,7 +43,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
 ) {
   const text = v.pipe(
     v.string(),
-    v.description(`${about} Same syntax as in the dashboard's ":" commands: ${example}`),
+    v.description(`${about} Write it as in a command of the dashboard, for example "${example}".`),
     v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as ${example}`)),
     v.transform(parse),
     shape,
@@ -60,12 +61,12 @@ export const partitionShape = (naming: NodeNaming, about: string) =>
   textOrSectionShape(
     partitionListShape(naming, about),
     naming.partitionExample,
-    about,
+    `${about} A "|" separates the groups.`,
     (text) => partitionGroupsIn(text)?.map((group) => group.map(parseNodeIdOrLabel)) ?? null,
   );
 
 function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: string) {
-  const message = expectedMessage(`at least two groups of nodes, such as ${partitionExample}`);
+  const message = expectedMessage(`at least two groups of nodes with "|" between them, such as ${partitionExample}`);
   return v.pipe(
     v.array(v.array(nodeShape('A node of this group.'), expectedMessage('a list of nodes')), message),
     v.description(about),
@@ -112,7 +113,10 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     loss: v.optional(ratioShape('Probability that a message is lost: 0.2 or 20%.'), 0),
     duplicate: v.optional(ratioShape('Probability that a message arrives twice: 0.2 or 20%.'), 0),
-    delay: v.optional(delayShape('Delay of each message at full pace: 90ms, or 80ms-120ms for a random delay.'), '0ms'),
+    delay: v.optional(
+      delayShape(`Delay of each message: 90ms, or 80ms-120ms for a random delay. ${slowedDownNote}`),
+      '0ms',
+    ),
     reorder: v.optional(ratioShape('Probability that a message is overtaken by later messages on the same link.'), 0),
     burst: v.optional(
       describe(lossBurstShape, 'Messages are lost in bursts, on each link separately (Gilbert-Elliott model).'),
@@ -145,12 +149,16 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'The moment of the crash. The node crashes before, during or after its disk write for a received message, ' +
-        'without replying. Or it crashes just before it sends a message. The key "on" names the type of the message.',
+      'The moment of the crash. With before-send, the node crashes just before it sends a message. With the other ' +
+        'values, it receives a message and crashes before it replies: before it writes to its disk (before-persist), ' +
+        'during the write (torn-persist), or after it (after-persist). Set the type of the message with "on".',
     ),
-    on: messageTypeShape(protocol, 'Type of the message at which the node crashes.'),
+    on: messageTypeShape(
+      protocol,
+      'Type of the message that the node has just received when it crashes (with before-send: is about to send).',
+    ),
     nth: v.optional(
-      describe(wholeNumberShape(1, 1_000_000), 'The node crashes at the nth message of this type: 1 is the first.'),
+      describe(wholeNumberShape(1, 1_000_000), 'Which message of the type in "on" causes the crash: 1 is the first.'),
       1,
     ),
   });
@@ -238,15 +246,15 @@ const linkShape = ({ nodeShape, linkExample }: NodeNaming, about: string) =>
 const trueShape = (text: string) => describe(v.literal(true, expectedMessage('true')), text);
 
 const faultFieldShapes = (naming: NodeNaming) => ({
-  at: durationShape('Time of the fault at full pace, measured from the moment when all nodes are ready.'),
-  start: v.optional(naming.nodeShape('Starts this node. It stays down until then.')),
+  at: durationShape(`Time of the fault, measured from the moment when all nodes are ready. ${slowedDownNote}`),
+  start: v.optional(naming.nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
   stop: v.optional(naming.nodeShape('Stops this node gracefully.')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
   restart: v.optional(naming.nodeShape('Restarts this node.')),
   wipe: v.optional(
     describe(
       v.boolean(expectedMessage('true or false')),
-      'With "restart": the node gets an empty disk. An acceptor then no longer votes.',
+      'If true, the node named by "restart" comes back with an empty disk. An acceptor then no longer votes.',
     ),
   ),
   pause: v.optional(naming.nodeShape('Pauses this node (SIGSTOP).')),
@@ -267,7 +275,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'The disk of this node stops lying, and stores the writes that it had falsely reported as durable.',
+      'Ends the fault "lie": the disk of this node works again, and stores the writes that it only claimed to store.',
     ),
   ),
 });

@@ -39,8 +39,8 @@ export function formatPath(path: DataPath): string {
 /** Formats a value of the input for an error message, shortened to one line. */
 export function quote(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
-  if (Array.isArray(value)) return `a list of ${value.length}`;
-  if (typeof value === 'object') return 'a mapping';
+  if (Array.isArray(value)) return `a list of ${value.length} ${value.length === 1 ? 'item' : 'items'}`;
+  if (typeof value === 'object') return 'a mapping (key: value)';
   const text = JSON.stringify(value) ?? String(value);
   return text.length > 60 ? `${text.slice(0, 56)}..."` : text;
 }

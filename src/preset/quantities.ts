@@ -25,6 +25,9 @@ function parseDuration(text: string): number | null {
   return ms <= durationMaxMs ? ms : null;
 }
 
+/** Ends the help text of each time that the pace stretches. */
+export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time grows by the same factor.';
+
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {
   const message = expectedMessage('a duration such as 500ms or 2s');
@@ -52,7 +55,10 @@ export function delayShape(about: string) {
       const maxMs = parseDuration(most ?? least ?? '');
       return minMs === null || maxMs === null || minMs > maxMs ? null : { minMs, maxMs };
     }),
-    v.check((range) => range !== null, 'expected a delay of at most an hour, with the minimum first'),
+    v.check(
+      (range) => range !== null,
+      'expected a delay of at most an hour; in a range such as 80ms-120ms, the shorter time comes first',
+    ),
     v.transform((range) => range ?? { minMs: 0, maxMs: 0 }),
   );
 }
@@ -89,7 +95,11 @@ export function wholeNumberShape(min: number, max: number) {
 export function singleLineShape(what: string) {
   const message = expectedMessage(what);
   return v.pipe(
-    v.string(message),
+    v.string((issue) =>
+      typeof issue.input === 'number'
+        ? `expected ${what}, found the number ${issue.input}; put it in quotes to make it a text`
+        : message(issue),
+    ),
     v.trim(),
     v.nonEmpty(message),
     v.maxLength(200, message),

@@ -14,13 +14,14 @@ import {
   expectedMessage,
   oneOfShape,
   sectionShape,
+  slowedDownNote,
   wholeNumberShape,
 } from './quantities.js';
 
 const nodeCountShape = (role: string) =>
   describe(
     wholeNumberShape(1, nodesPerRoleMax),
-    `Number of ${role}. Proposers have the lowest ids, then acceptors, learners and clients.`,
+    `Number of ${role}. Ids are given out in this order: proposers, acceptors, learners, clients.`,
   );
 
 const clientShape = sectionShape({
@@ -28,14 +29,12 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first, counted from 0. Numbers past the last proposer wrap around.',
+      'The proposer that this client asks first: 0 is the first proposer. After the last proposer, counting starts ' +
+        'again at the first.',
     ),
     0,
   ),
-  after: v.optional(
-    durationShape('Delay between the start of the cluster and the request. A slower pace stretches it.'),
-    '0ms',
-  ),
+  after: v.optional(durationShape(`Delay between the start of the cluster and the request. ${slowedDownNote}`), '0ms'),
 });
 
 export const singleDecreeShape = sectionShape({
@@ -69,7 +68,7 @@ export const singleDecreeShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What a headless run must achieve to exit with code 0.',
+      'What a run without the dashboard (--headless) must achieve to exit with code 0.',
     ),
     {},
   ),

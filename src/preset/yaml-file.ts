@@ -54,7 +54,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   const [mistake] = [...document.errors, ...document.warnings];
   if (mistake !== undefined) {
     const line = text.split('\n')[lineAt(mistake.pos[0]) - 1] ?? '';
-    return refuse(mistake.pos[0], `expected YAML, but: ${pastedTextHint(line) ?? firstLine(mistake.message)}`);
+    return refuse(mistake.pos[0], `this is not valid YAML: ${pastedTextHint(line) ?? firstLine(mistake.message)}`);
   }
   const twin = duplicateKeyIn(document);
   if (twin !== null) return refuse(offsetOf(twin), `duplicate key ${quote(twin.value)}`);
@@ -69,7 +69,11 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     },
   });
   const [half] = halves;
-  if (half !== undefined) return refuse(offsetOf(half), 'the text is not valid Unicode (half of a surrogate pair)');
+  if (half !== undefined)
+    return refuse(
+      offsetOf(half),
+      'the text is not valid Unicode: it has only one half of a character that needs two \\u codes',
+    );
   const [alias] = aliases;
   if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);
 
@@ -145,9 +149,9 @@ function offsetOf(node: unknown): number {
 
 /** Returns a hint about characters that are often copied from a web page by accident, or null. */
 function pastedTextHint(line: string): string | null {
-  if (line.startsWith('```')) return 'the line is a Markdown code fence, not part of the preset: remove it';
+  if (line.startsWith('```')) return 'the line is a Markdown code fence, not part of the preset; remove it';
   return line.includes('\u00a0')
-    ? 'the line has a no-break space, probably from a web page: replace it with a normal space'
+    ? 'the line has a no-break space, probably from a web page; replace it with a normal space'
     : null;
 }
 

@@ -150,7 +150,7 @@ test('a disk is known again, each start with it is counted, and a disk of anothe
   expect([first.node.incarnation, second.node.incarnation]).toEqual([1, 2]);
   expect(second.node.diskId).toBe(first.node.diskId);
   await expect(startOne(port, { node: nodeId(0), diskFolder: folder, logSettings: log('bank') })).rejects.toThrow(
-    'the disk belongs to cluster',
+    'the disk belongs to another cluster',
   );
 });
 

@@ -85,7 +85,7 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(/^replay: first differs from the recording at record \d+ of l\d \(incarnation 1\), at /m);
+    expect(stdout).toMatch(/^replay: the first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\); /m);
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
@@ -153,7 +153,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: first differs .*: the recording is from this version/m);
+    expect(stdout).toMatch(/^replay: the first difference .*; this version of paxos-tui wrote the recording, so/m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
@@ -164,6 +164,6 @@ describe('a recording with one harmless fact changed', () => {
     await change(false);
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^replay: first differs .*: another version wrote the recording$/m);
+    expect(stdout).toMatch(/^replay: the first difference .*; another version of paxos-tui wrote the recording$/m);
   });
 });

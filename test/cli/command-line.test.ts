@@ -32,15 +32,16 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 --headless --pace quick', '--pace quick: expected one of slow, normal, fast, full; see --help'],
   ['run2 --headless --seed -1', '--seed -1: expected a whole number from 0 to 4294967295; see --help'],
   ['run2 --headless --record ./none/x.ndjson', `--record ./none/x.ndjson: there is no folder ${path.resolve('none')}`],
-  ['run2 --headless --record .', '--record .: this exists, but is not a file'],
+  ['run2 --headless --record .', '--record needs a file, but "." is a folder or a special file'],
   [
     'replicas --headless --set clients=[{}]',
-    'replicas: its clients send nothing until you type a command in the dashboard; ' +
-      "give a client a command with --set 'clients.0.lanes=[[put A 9]]'",
+    'replicas: its clients wait for you to type a command, but this run has no dashboard; ' +
+      "give a client a list of commands to send, for example with --set 'clients.0.lanes=[[put A 9]]'",
   ],
   [
     'stress --headless --set clients=0',
-    "stress: the preset has no clients; give a client a command with --set 'clients.0.lanes=[[hello]]'",
+    'stress: the preset has no clients; ' +
+      "add a client with a list of commands to send, for example with --set 'clients.0.lanes=[[hello]]'",
   ],
   [
     'replicas --headless --set clients=[{load:{}}]',
@@ -136,7 +137,8 @@ test.each<readonly [words: string, sentence: string]>([
   [`replica --id 3 --config ${replicas}`, `--id 3: ${replicas} lists only replicas 0 to 2`],
   [
     `replica --id 0 --config ${replicas} --f 2`,
-    `${replicas}:3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines, which fits f = 1`,
+    `${replicas}:3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines; ` +
+      'add or remove lines, or use f = 1',
   ],
   [
     `replica --replica_id 0 --config_path ${replicas} --msg_loss 101`,

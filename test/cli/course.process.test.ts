@@ -141,7 +141,7 @@ describe('what cannot be started is refused in one sentence, with code 2', () =>
       '1',
       ['--interface', '192.0.2.1'],
       'learner 1: the multicast group GROUP on the interface 192.0.2.1 is not available: ' +
-        'no active interface has this address; choose another interface, or bring this one up',
+        'this computer has no such network interface, or it is down; choose another one, or bring it up',
     ],
   ] as const)('%s %s %j', async (role, id, words, sentence) => {
     const program = course.start(role, Number(id), ...words);

@@ -112,7 +112,7 @@ describe('a preset with a quirk', () => {
     const silent = file('silent.yaml', preset('Plain Paxos', 'skips-prepare'));
     const { code, stderr } = await runHere(silent, '--headless');
     expect(code).toBe(2);
-    expect(stderr).toContain('title: the title must mention every broken version in "quirks": add skips-prepare');
+    expect(stderr).toContain('title: add "skips-prepare" to the title, so that nobody runs this broken version');
   });
 
   test('is refused for a quirk that is not in the gallery, with the nearest one', async () => {

@@ -110,7 +110,7 @@ describe('people’s own files', () => {
       code: 2,
       stdout: '',
       stderr:
-        `paxos-tui: ${file}: its clients propose nothing until you type a value in the dashboard; ` +
+        `paxos-tui: ${file}: its clients wait for you to type a value, but this run has no dashboard; ` +
         'give a client a value with --set clients.0.value=55\n',
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');

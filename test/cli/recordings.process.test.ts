@@ -109,11 +109,13 @@ describe('why', () => {
 
 test.each([
   ['decisions', 'safety holds: no property was violated'],
-  ['counters', 'safety was not checked: only counters were recorded, not events'],
+  ['counters', 'safety was not checked: only statistics were recorded, not the events themselves'],
 ] as const)('check of a run that told %s says how much it can say', async (trace, closing) => {
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
-  expect(stdout).toContain(`\ndecided values are not listed: the run was recorded with trace=${trace}\n`);
+  expect(stdout).toContain(
+    `\ndecided values are not listed: that needs every step to be recorded (--set trace=steps, not ${trace})\n`,
+  );
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
 
@@ -208,10 +210,11 @@ describe('what cannot be answered is refused in one sentence with exit code 2', 
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run has decrees 0 to 1`],
     [
       ['why', toldBy('decisions')],
-      `${toldBy('decisions')}: was recorded with trace=decisions, but an explanation needs every step; ` +
+      `${toldBy('decisions')}: this recording leaves out steps (trace=decisions), ` +
+        'but an explanation needs every step; ' +
         'record again with --set trace=steps',
     ],
-    [['why', decided, 'x'], 'decree x: expected a whole number, 0 or greater'],
+    [['why', decided, 'x'], 'expected the number of a decree or slot (0 or greater), found "x"'],
     [['export', decided], '--as <format> is missing; see --help'],
     [['export', decided, '--as', 'png'], '--as png: expected one of text, mermaid, svg, shiviz, html; see --help'],
     [

@@ -50,7 +50,10 @@ describe('what cannot be started is refused in one sentence', () => {
     const strange = replica(1, '--storage', 'other', '--app', 'kv');
     expect(await strange.exit).toMatchObject({ code: 2 });
     expect(strange.stderr()).toMatch(
-      /^paxos-tui: .*the disk belongs to cluster [0-9a-f]{16}, which was started with a different config file .*\n$/,
+      new RegExp(
+        '^paxos-tui: .*the disk belongs to another cluster \\([0-9a-f]{16}\\), ' +
+          'which was started with a different config file .*\\n$',
+      ),
     );
     // With a disk of its own it runs, and the others say why they wait for it all the same.
     replica(2, '--storage', 'memory', '--app', 'kv');

@@ -31,7 +31,7 @@ describe('an attached session', () => {
     await attached.request({ type: 'kill', node: nodeId(1) });
     await Promise.all([own, first, second].map((seen) => seen.until(processEvent(1, 'exited'))));
     await cluster.close();
-    expect(await attached.ended).toBe('the cluster has ended, or its dashboard has exited');
+    expect(await attached.ended).toBe('the cluster has ended, or the program that ran it has exited');
     expect(own.records.at(-1)).toMatchObject({ kind: 'end' });
     expect(first.records).toEqual(own.records);
     expect(second.records).toEqual(own.records);

@@ -79,7 +79,9 @@ test('with loss a learner that starts late has everything, from the first value 
 test('an interface that is not there is refused in one sentence, before anything is started', async () => {
   const preset = await presetNamed('multicast', 'interface=192.0.2.1');
   const started = await tryStart(realWorker, preset);
-  const reason = 'multicast does not work on the interface 192.0.2.1: no active interface has this address';
+  const reason =
+    'multicast does not work on the interface 192.0.2.1: ' +
+    'this computer has no active network interface with that address';
   expect(started).toEqual({ ok: false, reason });
 });
 

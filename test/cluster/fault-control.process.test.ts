@@ -100,7 +100,7 @@ describe('faults of a running cluster', () => {
     expect(notes).toEqual([
       'planned by the preset: a partition into {p0} and {a1} at 1 ms',
       'planned by the preset: the end of the partition at 2 ms',
-      'planned by the preset: a cut from p0 to a1 at 3 ms',
+      'planned by the preset: cut the link from p0 to a1 at 3 ms',
       'planned by the preset: a crash of a2 at prepare number 1 (torn-persist) at 4 ms',
       'planned by the preset: a lying disk for a3 at 5 ms',
     ]);

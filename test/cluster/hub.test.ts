@@ -260,7 +260,7 @@ describe('what workers may say', () => {
     const [note] = await recordsOf(hub.viewUrl, 1);
     expect(note).toMatchObject({
       kind: 'note',
-      text: expect.stringContaining('node 1 sent an invalid frame'),
+      text: expect.stringContaining('node 1 sent invalid data'),
     });
   });
 

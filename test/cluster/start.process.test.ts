@@ -48,7 +48,7 @@ describe('the beginning of a run', () => {
 
   test('when no worker comes up the cluster closes itself with a sentence and the last words', async () => {
     const { cluster } = await start('exits-at-once');
-    const reason = 'no worker started: node 0 ended with exit code 7: nothing works here';
+    const reason = 'no node started: node 0 ended with exit code 7: nothing works here';
     expect(await cluster.ready).toEqual({
       ok: false,
       reason: expect.stringMatching(/ended with exit code 7: nothing works here$/),
@@ -61,7 +61,7 @@ describe('the beginning of a run', () => {
     'a worker that never says hello does not hold up the start for ever',
     async () => {
       const { cluster } = await start('never-says-hello');
-      expect(await cluster.ready).toEqual({ ok: false, reason: 'no worker started: none was ready after 15 seconds' });
+      expect(await cluster.ready).toEqual({ ok: false, reason: 'no node started: none was ready after 15 seconds' });
     },
   );
 

@@ -149,7 +149,9 @@ test('a checkpoint that is cut is damage, since it was whole when it took its pl
     for (let length = marked === mark ? 33 : 53; length < whole.length; length++) {
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
-      expect(open).toThrow(/offset 32: batch 0 is damaged or missing, although it was (?:complete|synced)/);
+      expect(open).toThrow(
+        /offset 32: write number 0 is damaged or missing \(.*, since it (?:holds a snapshot|was synced)/,
+      );
     }
   }
   writeFileSync(path, whole);
@@ -169,7 +171,7 @@ test('of a log that begins with a checkpoint a torn end is cut, and damage befor
   const torn = readFileSync(path);
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
-  expect(open).toThrow(/offset 32: batch 0 is damaged or missing, although more data was written after it/);
+  expect(open).toThrow(/offset 32: write number 0 is damaged or missing \(.*, since more data was written after it/);
 });
 
 test('a lying disk owes a checkpoint, too, and what it owed from before is part of it', () => {

@@ -103,7 +103,7 @@ test('a failed sync ends the process: nothing is called durable, and nothing is 
   const { failures, durable } = append('sync');
   expect(failures).toEqual([expect.objectContaining({ code: 4 })]);
   expect(failures[0]?.message).toBe(
-    `${join(folder, 'paxos.log')}: batch 0 cannot be synced to disk: no space left on device`,
+    `${join(folder, 'paxos.log')}: write number 0 cannot be synced to disk: no space left on device`,
   );
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(1);
@@ -111,7 +111,7 @@ test('a failed sync ends the process: nothing is called durable, and nothing is 
 
 test('a failed write ends the process before any sync', () => {
   const { failures, durable } = append('write');
-  expect(failures[0]?.message).toMatch(/batch 0 cannot be written: no space left on device$/);
+  expect(failures[0]?.message).toMatch(/write number 0 cannot be stored: no space left on device$/);
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(0);
 });
@@ -155,7 +155,7 @@ describe('while syncs are quick', () => {
   test('a sync that fails in place ends the process as well', () => {
     const { failures, durable } = append('sync', { batches: 2 });
     expect(failures.map(({ message }) => message)).toEqual([
-      `${join(folder, 'paxos.log')}: batch 1 cannot be synced to disk: no space left on device`,
+      `${join(folder, 'paxos.log')}: write number 1 cannot be synced to disk: no space left on device`,
     ]);
     expect(durable).toHaveBeenCalledTimes(1);
     expect(kernel).toMatchObject({ syncs: 1, syncsInPlace: 1 });

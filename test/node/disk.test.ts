@@ -8,6 +8,8 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
+const damagedSince = 'is damaged or missing (not just cut short by a crash, since ';
+
 let folder: string;
 let file: string;
 let mark: string;
@@ -117,7 +119,7 @@ describe('a disk', () => {
   test('of another cluster or another node is refused', () => {
     open();
     expect(() => open({ cluster: '00000000000000c2' })).toThrow(
-      `${file}: the disk belongs to cluster 00000000000000c1`,
+      `${file}: the disk belongs to another cluster (00000000000000c1)`,
     );
     expect(() => open({ node: nodeId(2) })).toThrow(`${file}: the disk belongs to node 1`);
   });
@@ -161,7 +163,7 @@ describe('damage below the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, although `);
+      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${damagedSince}`);
     }
   });
 
@@ -170,7 +172,7 @@ describe('damage below the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: batch 1 is damaged or missing, although more data was written after it`,
+      `${file}: offset ${first}: write number 1 ${damagedSince}more data was written after it)`,
     );
   });
 
@@ -178,13 +180,12 @@ describe('damage below the last batch', () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing = `offset ${first}: batch 1 is damaged or missing, although batch 2 at offset ${first} is intact`;
+    const missing = `offset ${first}: write number 1 ${damagedSince}write number 2 at offset ${first} is intact)`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
-    const foreign =
-      `offset ${identity}: batch 0 is damaged or missing, although ` + `batch 0 at offset ${identity} is intact`;
+    const foreign = `offset ${identity}: write number 0 ${damagedSince}write number 0 at offset ${identity} is intact)`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -204,7 +205,7 @@ describe('damage below the last batch', () => {
 });
 
 describe('a batch that was called durable is damaged, not torn', () => {
-  const durable = 'is damaged or missing, although it was synced to disk';
+  const durable = `${damagedSince}it was synced to disk)`;
 
   test('where a bit of the last one flips, or it is cut', async () => {
     const { storage } = open();
@@ -215,11 +216,11 @@ describe('a batch that was called durable is damaged, not torn', () => {
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 is damaged or missing, although `);
+      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${damagedSince}`);
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));
-      expect(() => open()).toThrow(`${file}: offset ${first}: batch 1 ${durable}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${durable}`);
     }
     writeFileSync(file, whole);
     expect(open().storage.recoveredRecords).toEqual([promised(1), promised(2)]);
@@ -228,7 +229,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
   test('where nothing is left of the log, or of its identity', async () => {
     await append(open().storage, [promised(1)]);
     truncateSync(file, 32);
-    expect(() => open()).toThrow(`batch 0 ${durable}`);
+    expect(() => open()).toThrow(`write number 0 ${durable}`);
     truncateSync(file, 31);
     expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
     truncateSync(file, 0);
@@ -247,7 +248,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
     truncateSync(file, readFileSync(file).length - 1);
     expect(open().storage.recoveredRecords).toEqual([promised(1)]);
     truncateSync(file, readFileSync(file).length - 1);
-    expect(() => open()).toThrow(`batch 0 ${durable}`);
+    expect(() => open()).toThrow(`write number 0 ${durable}`);
   });
 
   test('and the mark of a disk that was taken away says nothing of the next one', async () => {

@@ -85,7 +85,7 @@ test('an interface that is not there is said in one sentence', async () => {
   const { port } = await freeGroup();
   expect(await refused({ address: '239.255.77.1', port }, '192.0.2.1')).toBe(
     `the multicast group 239.255.77.1:${port} on the interface 192.0.2.1 is not available: ` +
-      'no active interface has this address; choose another interface, or bring this one up',
+      'this computer has no such network interface, or it is down; choose another one, or bring it up',
   );
 });
 

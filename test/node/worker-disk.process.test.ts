@@ -97,14 +97,16 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: batch 0 is damaged or missing, although more data was written after it; ` +
-        'the node may have lost promises, so it can only be restarted with "wipe a1"\n',
+      `${file}: offset 32: write number 0 is damaged or missing ` +
+        '(not just cut short by a crash, since more data was written after it); ' +
+        'the node may have lost promises, so it can only be restarted with an empty disk ' +
+        '(type ":wipe a1" in the dashboard)\n',
     );
   });
 
   test.each([
     ['node', { node: nodeId(2) }, 'the disk belongs to node 1'],
-    ['cluster', { cluster: '00000000000000c2' }, 'the disk belongs to cluster 00000000000000c1'],
+    ['cluster', { cluster: '00000000000000c2' }, 'the disk belongs to another cluster (00000000000000c1)'],
   ])('refuses the disk of another %s', async (_what, options, reason) => {
     await usedDisk();
     const worker = await startWorker({ hubUrl: stand.hub.url, diskFolder: folder, incarnation: 2, ...options });

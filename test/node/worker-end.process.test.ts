@@ -121,7 +121,7 @@ describe('a worker that cannot begin', () => {
 
   test('tells that it has no options', async () => {
     const worker = await startRawWorker('');
-    const lastWords = 'no options on standard input: workers are started by paxos-tui, not by hand\n';
+    const lastWords = 'this script is started by paxos-tui, not by hand (it got no options on standard input)\n';
     expect(await worker.exit).toEqual({ code: 2, signal: null, lastWords });
   });
 });

@@ -69,13 +69,13 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'two lines too many for f',
     `${config}localhost 21003\nlocalhost 21004\n`,
     1,
-    ':5: expected 3 lines, one per replica (2f+1 with f = 1), found 5 lines, which fits f = 2',
+    ':5: expected 3 lines, one per replica (2f+1 with f = 1), found 5 lines; add or remove lines, or use f = 2',
   ],
   [
     'too few lines',
     config,
     2,
-    ':3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines, which fits f = 1',
+    ':3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines; add or remove lines, or use f = 1',
   ],
   [
     'an even number',

@@ -109,7 +109,11 @@ test.each([
 });
 
 test.each([
-  ['one group', { partition: [[0, 1]] }, 'expected at least two groups of nodes, such as 0 3 | 1 4 5'],
+  [
+    'one group',
+    { partition: [[0, 1]] },
+    'expected at least two groups of nodes with "|" between them, such as 0 3 | 1 4 5',
+  ],
   [
     'a node in two groups',
     {

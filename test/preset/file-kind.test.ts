@@ -51,19 +51,23 @@ describe('given as a preset', () => {
     [
       'run.sh',
       harness,
-      /^run.sh: this course script needs a folder of programs: create one with "paxos-tui course-kit paxos"/,
+      /^run.sh: this course script needs a folder with the programs .*\n.*, run "paxos-tui course-kit paxos"/,
     ],
     [
       'client.sh',
       '#!/bin/sh\nexec ./client $1 $2\n',
       /^client.sh: this script starts one client of an atomic broadcast/,
     ],
-    ['driver.py', 'import argparse\n', /^driver.py: this is a program, not a cluster; .*: paxos-tui config.txt$/],
-    ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this is a program, .*: paxos-tui run.sh$/],
+    [
+      'driver.py',
+      'import argparse\n',
+      /^driver.py: this is a program, not a description of a cluster; .* "paxos-tui config.txt"$/,
+    ],
+    ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this is a program, .* "paxos-tui run.sh"$/],
     [
       'mine.py',
       'print(1)\n',
-      /^mine.py: this is a program, not a cluster; .*, try "paxos-tui host --bin .*mine.py -w echo"$/,
+      /^mine.py: this is a program, not a description of a cluster; .* with "paxos-tui host --bin .*mine.py -w echo"$/,
     ],
     ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* "paxos-tui play"$/],
     ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system; /],
@@ -73,7 +77,7 @@ describe('given as a preset', () => {
       'port1 = "127.0.0.1@5001"\n',
       /^paxos.conf: expected a preset in YAML, or a run.sh, .*, found "port1 =/,
     ],
-    ['mine', 'title: [\n', /^mine:2: expected YAML, but: /],
+    ['mine', 'title: [\n', /^mine:2: this is not valid YAML: /],
     ['paxos.conf', conf, 'taken'],
     ['config.txt', replicas, 'taken'],
   ])('%s', async (name, text, reason) => {
@@ -110,7 +114,7 @@ describe('given to nodes that are started by hand', () => {
       'config.txt',
       replicas,
       groups,
-      /^config.txt: this file lists the replicas of a log; to start one, run: paxos-tui replica --id 0 --config /,
+      /^config.txt: this file lists the replicas of a log; to start a replica, run: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',

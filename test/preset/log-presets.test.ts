@@ -101,23 +101,27 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'nodes of both kinds',
     { nodes: { replicas: 3, acceptors: 3 } },
-    'nodes: cannot mix replicas and acceptors: a cluster has either replicas or separate roles',
+    'nodes: cannot mix replicas and acceptors: each replica is already proposer, acceptor and learner',
   ],
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting is only for a cluster of replicas, but this cluster has proposers',
+    'log: this setting is only for a cluster of replicas, but this cluster has separate proposers',
   ],
-  ['nobody', { log: {} }, 'nodes.replicas: is missing; give the number of replicas, or set f instead'],
+  [
+    'nobody',
+    { log: {} },
+    'nodes.replicas: the number of replicas is missing; give it here, or set f (how many replicas may fail)',
+  ],
   [
     'an f that does not fit',
     { f: 2, nodes: { replicas: 3 } },
-    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3: change one of the two, or remove f',
+    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3; change this number, or change or remove f',
   ],
   [
     'too many in all',
     { nodes: { replicas: 60, joiners: 5 } },
-    'nodes.joiners: expected at most 64 replicas and joiners, found 65',
+    'nodes.joiners: expected at most 64 replicas, including those that join later, found 65',
   ],
   [
     'quorums that need not meet',
@@ -127,7 +131,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'quorums that are none',
     { f: 1, log: { quorums: 'all' } },
-    'log.quorums: expected two quorum sizes such as 4+2, or a mapping with phase1, phase2, found "all"',
+    'log.quorums: expected the quorum sizes of phase 1 and phase 2, ' +
+      'written as 4+2 or {phase1: 4, phase2: 2}, found "all"',
   ],
   [
     'a quorum of more than all',
@@ -144,12 +149,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'lanes and load',
     { f: 1, clients: [{ lanes: [['a']], load: {} }] },
-    'clients[0]: a client can have "lanes" or "load", but not both',
+    'clients[0]: a client can have "lanes" (operations that you list) or "load" (random operations), but not both',
   ],
   [
     'a pause of nothing',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: keys, times, pause can only be used with "lanes"',
+    'clients[0]: the settings "keys", "times" and "pause" apply to the operations listed under "lanes", ' +
+      'but this client has none',
   ],
   [
     'a lane of nothing',
@@ -169,13 +175,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations behind the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: expected end-session only once, at the end of a lane: ' +
+    'clients[0].lanes: end-session may be sent only once, as the last operation of its list, since ' +
       'a client cannot send operations after it ends its session',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: expected end-session only once, at the end of a lane: ' +
+    'clients[0].lanes: end-session may be sent only once, as the last operation of its list, since ' +
       'a client cannot send operations after it ends its session',
   ],
   [
@@ -207,7 +213,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports, or 3 for just the replicas, found 4',
+    'transport.ports: expected 5 ports, one per replica and client, or 3 for just the replicas, found 4',
   ],
 ];
 
@@ -250,7 +256,7 @@ describe('--set on the preset stress', () => {
   });
 
   test.each([
-    ['clients=65', '--set clients=65: clients: expected at most 64 clients, found a list of 65'],
+    ['clients=65', '--set clients=65: clients: expected at most 64 clients, found a list of 65 items'],
     ['clients=many', '--set clients=many: clients: expected a list of clients, found "many"'],
     ['f=many', '--set f=many: f: expected a whole number from 0 to 31, found "many"'],
     ['skip-slot=x', '--set skip-slot=x: log.skip-slot: expected a whole number from 0 to 1000000000, found "x"'],

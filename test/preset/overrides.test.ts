@@ -102,7 +102,8 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'rules=[{delay: 20ms-10ms}]',
-    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour, with the minimum first',
+    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour; ' +
+      'in a range such as 80ms-120ms, the shorter time comes first',
   ],
   [
     'transport.ports=65530',

@@ -181,7 +181,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a blank that cannot be seen',
     '3 210',
     '3\u00a0210',
-    ':16: the line has a no-break space, probably from a web page: replace it with a normal space',
+    ':16: the line has a no-break space, probably from a web page; replace it with a normal space',
   ],
   ['a client without a value', '210 0', '', `:16: ${strange} python3 clidriver.py 3  &`],
   ['an id that is no number', '3 210', 'x 210', `:16: ${strange} python3 clidriver.py x 210 0 &`],
@@ -203,19 +203,20 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a client as a node',
     'clidriver.py 3 210 0',
     'condriver.py 3',
-    ':16: expected clidriver.py for process 3, since its hosts.txt entry (line 11) ends in "cli"',
+    ':16: process 3 is a client (marked "cli" in line 11), so it must be started with clidriver.py',
   ],
   [
     'a node as a client',
     'condriver.py 2',
     'clidriver.py 2 7 0',
-    ':15: expected condriver.py for process 2, since its hosts.txt entry (line 10) ends in "con"',
+    ':15: process 2 is a node (marked "con" in line 10), so it must be started with condriver.py',
   ],
   [
     'a bad line of hosts',
     'localhost 10001 con',
     'localhost con',
-    ':9: expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "localhost con"',
+    ':9: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
+      'found "localhost con"',
   ],
   [
     'counts that do not add up',
@@ -283,7 +284,8 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'another kind',
     '10003 cli',
     '10003 srv',
-    ':7: expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "localhost 10003 srv"',
+    ':7: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
+      'found "localhost 10003 srv"',
   ],
   [
     'a node after a client',
@@ -304,7 +306,12 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 4 lines end in "con"',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
-  ['a count twice', 'ACCEPTORS 1', 'PROPOSERS 1', ':2: expected a line such as "ACCEPTORS 3", found "PROPOSERS 1"'],
+  [
+    'a count twice',
+    'ACCEPTORS 1',
+    'PROPOSERS 1',
+    ':2: the number of PROPOSERS is given twice; expected a line such as "ACCEPTORS 3"',
+  ],
   [
     'a count that is no number',
     'LEARNERS 1',
@@ -326,7 +333,7 @@ describe('a hosts file that does not hold together is refused with its line', ()
     const lines = [
       'hosts.txt:2: expected a line such as "ACCEPTORS 3", found "ACCEPTORS one"',
       'hosts.txt:5: expected a port from 1 to 65535, found "port"',
-      'hosts.txt:7: expected a line such as "localhost 10000 con" or "localhost 10003 cli", ' +
+      'hosts.txt:7: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
         'found "localhost 10003 client"',
     ];
     expect(await load('hosts.txt', text)).toEqual({ ok: false, reason: lines.join('\n') });

@@ -159,37 +159,43 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a list for a mapping',
     /nodes: .*/,
     'nodes: [1, 3, 1]',
-    '3: nodes: expected a mapping with proposers, acceptors, learners, found a list of 3',
+    '3: nodes: expected a mapping with proposers, acceptors, learners, found a list of 3 items',
   ],
   [
     'a mapping for a list',
     /faults:\n {2}- at/,
     'faults:\n    at',
-    '11: faults: expected a list of faults, found a mapping',
+    '11: faults: expected a list of faults, found a mapping (key: value)',
   ],
   ['a key said twice', 'teaches:', 'title:', '2: duplicate key "title"'],
   ['more levels than any preset has', 'Something', '['.repeat(1_000), ' nested more than 40 levels deep'],
-  ['a tag', 'Something', '!code x', '2: expected YAML, but: Unresolved tag: !code'],
+  ['a tag', 'Something', '!code x', '2: this is not valid YAML: Unresolved tag: !code'],
   ['an alias', 'Something', '&a x\nlesson: *a', '3: YAML aliases are not supported, found *a'],
-  ['half a character', 'Something', '"\\ud800 x"', '2: the text is not valid Unicode (half of a surrogate pair)'],
-  ['a tab', '  ports: 21000', '\tports: 21000', '10: expected YAML, but: Tabs are not allowed as indentation'],
+  [
+    'half a character',
+    'Something',
+    '"\\ud800 x"',
+    '2: the text is not valid Unicode: it has only one half of a character that needs two \\u codes',
+  ],
+  ['a tab', '  ports: 21000', '\tports: 21000', '10: this is not valid YAML: Tabs are not allowed as indentation'],
   [
     'a blank that cannot be seen',
     'title: Mine',
     'title:\u00a0Mine',
-    '1: expected YAML, but: the line has a no-break space, probably from a web page: replace it with a normal space',
+    '1: this is not valid YAML: the line has a no-break space, probably from a web page; ' +
+      'replace it with a normal space',
   ],
   [
     'the frame of a page',
     'title: Mine',
     '```yaml\ntitle: Mine',
-    '1: expected YAML, but: the line is a Markdown code fence, not part of the preset: remove it',
+    '1: this is not valid YAML: the line is a Markdown code fence, not part of the preset; remove it',
   ],
   [
     'a brace that stays open',
     'within: 10s }',
     'within: 10s',
-    '16: expected YAML, but: Flow map in block collection must be sufficiently indented and end with a }',
+    '16: this is not valid YAML: Flow map in block collection must be sufficiently indented and end with a }',
   ],
   [
     'ports that run out',
@@ -239,7 +245,7 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     expect(await load('# later\n')).toEqual({ ok: false, reason: 'mine.yaml: is empty' });
     expect(await load('- 1')).toEqual({
       ok: false,
-      reason: `mine.yaml:1: expected a mapping with ${top}, found a list of 1`,
+      reason: `mine.yaml:1: expected a mapping with ${top}, found a list of 1 item`,
     });
     expect(await load('a\0b')).toEqual({ ok: false, reason: 'mine.yaml: expected a text file, found binary data' });
     const long = new Uint8Array(1024 * 1024 + 1);

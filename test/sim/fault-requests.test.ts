@@ -171,7 +171,7 @@ describe('held messages', () => {
     expect(hand(first, 'drop')).toEqual(done);
     expect(hand(first, 'drop')).toMatchObject({
       ok: false,
-      reason: expect.stringContaining('no longer holds this message'),
+      reason: expect.stringContaining('this message is no longer waiting at'),
     });
     expect(hand(second, 'deliver')).toEqual(done);
     pass(100);

@@ -72,7 +72,7 @@ test('programs of the course are shown with their checks, killed, cut off and gi
 test('what is wrong with a program that does not start stays on the screen', async () => {
   const terminal = openProgram(['host', '--bin', 'false', '--node-count', '1'], { columns: 100, rows: 30 });
   try {
-    await terminal.until(/Over: n0 ended with code 1 before it answered the "init" message/);
+    await terminal.until(/Stopped: n0 ended with code 1 before it answered the "init" message/);
   } finally {
     await terminal.close();
   }

@@ -89,7 +89,7 @@ export function createTargetOpener(
       import('../play/open-playground.js'),
     ]);
     const step = findStep(name);
-    if (step === null) return { ok: false, reason: `there is no step ${name}; choose from ${stepNames.join(', ')}` };
+    if (step === null) return { ok: false, reason: `there is no step "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
     // At this pace, the student does not wait long for the first election.
     if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });

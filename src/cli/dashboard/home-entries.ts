@@ -24,12 +24,12 @@ const tutorialScenarios = [
   },
   {
     scenario: 'case-2',
-    title: 'Case 2: one of five accepted a value',
-    who: 'The value is not chosen, but the next proposer cannot know that. So it proposes this value again.',
+    title: 'Case 2: one of five nodes accepted a value',
+    who: 'The next proposer hears of this value and cannot tell that it is not chosen. So it must propose it again.',
   },
   {
     scenario: 'case-3',
-    title: 'Case 3: the next proposer learns of no value',
+    title: 'Case 3: the promises report no value',
     who: 'No acceptor in its quorum has accepted a value, so this proposer may propose its own value.',
   },
 ] as const;
@@ -48,7 +48,7 @@ const lectures = [
 
 const presetFamilyTitles = {
   decrees: 'single decrees: one value is decided',
-  log: 'replicated logs: commands in one order',
+  log: 'replicated logs: all agree on an order',
   multicast: 'atomic broadcast over multicast',
 } as const;
 
@@ -77,10 +77,10 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Learn',
       group: '',
       name: '',
-      title: 'Then: a log that outlives its leader',
+      title: 'Next lesson: a log that survives its leader',
       teaches: [
-        'Three more tasks, with replicas and a broadcast: who becomes leader, who may vote, and why all nodes agree ' +
-          'on one order.',
+        'Three more tasks, in which the nodes agree on many commands: who becomes leader, who may vote, and why all ' +
+          'nodes get the commands in the same order.',
       ],
       target: { type: 'step', name: 'new-leader' },
     },
@@ -102,7 +102,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lessons.map(({ name, title, teaches }) => ({
       section: 'Learn' as const,
-      group: 'then with real processes, in this order',
+      group: 'with real processes, best in this order',
       name,
       title,
       teaches: [teaches],
@@ -122,7 +122,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Play by hand',
       group: '',
       name: '',
-      title: 'Five friends, and you deliver every message',
+      title: 'Deliver every message among five friends',
       teaches: [playByHandText, 'Press ctrl-s to save your game as a scenario.'],
       target: { type: 'play', scenario: null },
     },
@@ -167,9 +167,9 @@ export async function loadAllEntries(
     listSavedRecordings(process.cwd()),
   ]);
   const galleries = [
-    { group: 'rules of single decrees', exhibits: brokenSingleDecreeVersions },
-    { group: 'rules of a log', exhibits: brokenLogVersions },
-    { group: 'rules of an atomic broadcast', exhibits: brokenBroadcastVersions },
+    { group: 'single decrees with a broken rule', exhibits: brokenSingleDecreeVersions },
+    { group: 'logs with a broken rule', exhibits: brokenLogVersions },
+    { group: 'atomic broadcasts with a broken rule', exhibits: brokenBroadcastVersions },
   ];
   const now = new Date();
   return [

@@ -18,7 +18,7 @@ import { commandsFromTrace, wholeTrace } from '../../sim/shrink/script-from-trac
 import type { HomeTarget } from '../../tui/home/menu.js';
 import type { RunSaver, UserRequest } from '../../tui/run-saver.js';
 import type { SaveRequest } from '../../tui/state.js';
-import { formatQuantity } from '../../views/words.js';
+import { formatQuantity, formatThousands } from '../../views/words.js';
 import { textDiagramOf } from '../recordings/export-text.js';
 import type { Installation } from '../installation.js';
 import { pageRecordsMax, runPageText } from '../recordings/export-page.js';
@@ -112,7 +112,9 @@ async function savePage(
   if (!page.ok) {
     return {
       isSaved: false,
-      text: `Save the run with :record, then export part of it with "paxos-tui export": ${page.reason}.`,
+      text:
+        `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). Save it with :record, ` +
+        `then export a part with "paxos-tui export", for example with ${page.fittingPart}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
@@ -139,7 +141,7 @@ function exportDiagram(
 function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecord[]): ExportResult {
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
-    return { problem: 'Only a run of single decrees can be saved as a scenario. To save this run, use :record.' };
+    return { problem: 'A run of a log or a broadcast cannot be saved as a scenario. To save this run, use :record.' };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
   const script = withRemainingNodes({ quirks, log: null, hasElection: true, commands }, configuration);
@@ -149,7 +151,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   } catch {
     // Real processes may fire their timers in an order that a scenario cannot repeat.
     return {
-      problem: 'This run cannot be repeated step by step as a scenario. Save the recording instead, with :record.',
+      problem: 'This run cannot be repeated as a scenario (a script of steps). To save its events, use :record.',
     };
   }
 }

@@ -6,12 +6,15 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 
 const helpText = `
+Each answer rests on one or more rules of Paxos. You can watch a run that
+follows the rules, and the same run with one of them broken.
+
 Examples:
   paxos-tui ask                          list all questions
   paxos-tui ask may a restarted proposer reuse its ballot
   paxos-tui ask 2                        show the second question step by step
-  paxos-tui ask 2 --without-rule         the same run with the rule broken
-  paxos-tui ask 45 --without-rule 3      break the third of its several rules
+  paxos-tui ask 2 --without-rule         the same run with its rule broken
+  paxos-tui ask 45 --without-rule 3      break the third rule of answer 45
 
 With --headless the answers are printed.
 `;
@@ -21,7 +24,11 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .command('ask')
     .description('ask a question about Paxos in your own words')
     .argument('[words...]', 'keywords of the question, or its number')
-    .option('--without-rule [which]', 'with a question number: show what goes wrong without the rule')
+    .option(
+      '--without-rule [which]',
+      'with a question number: show what goes wrong if the nodes break the rule of Paxos behind the answer; if there ' +
+        'are several rules, add the number of one (default: 1)',
+    )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {
       const [typed, options] = [words.join(' '), program.opts<RunOptions>()];

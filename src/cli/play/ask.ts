@@ -18,7 +18,7 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   const questions = await readQuestions(installation);
   const { found, fits } = findAnswers(questions, typed);
   if (found.length === 0) {
-    const topics = formatList([...new Set(questions.map(({ topic }) => topic))]);
+    const topics = formatList([...new Set(questions.map(({ topic }) => `"${topic}"`))]);
     return exitWithUsageError(
       `no question matches: ${typed}\nthe topics are ${topics}; run "paxos-tui ask" to list all questions`,
     );

@@ -19,14 +19,21 @@ Examples:
   paxos-tui lecture duel --figures slides --handout pages
                                       write an SVG for each step, and web pages
 
-A lecture file:
+A lecture file looks like this:
   # Two proposers in a duel
 
-  run duel                            a preset, a scenario or a broken version
-  seed: 3                             settings of the preset
+  run duel
+  seed: 3
 
-  until 1.p1                          or 2.0s, slot 7, event 92, event log text
+  until 1.p1
   Another proposer has a higher ballot.
+
+The first line is the title. "run" names a preset, a scenario or a broken
+version of Paxos. The lines right below it change settings of the preset.
+
+Each step begins with "until" and the moment at which the run stops. The lines
+below it are the text for the class. A moment can be a ballot (1.p1), a time
+(2.0s), a slot (slot 7), an event (event 92), or any text from the event log.
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };
@@ -80,6 +87,7 @@ async function writeLecture(
     (handout === undefined ? null : await writeHandout(handout, lecture, installation));
   if (problem !== null) return exitWithUsageError(problem);
   if (figures !== undefined) printNotice(`wrote ${lecture.steps.length} figures to ${figures}`);
-  if (handout !== undefined) printNotice(`wrote the pages to ${handout}; students should open index.html`);
+  if (handout !== undefined)
+    printNotice(`wrote the handout to the folder "${handout}"; students should open index.html`);
   return exitCodes.success;
 }

@@ -61,16 +61,22 @@ async function playLecture(text: string, file: string, installation: Installatio
       continue;
     }
     const [, moment] = /^until +(.+)$/.exec(first) ?? [];
-    if (moment === undefined) return refuse(`expected "run PRESET" or "until MOMENT", found "${first}"`);
+    if (moment === undefined) return refuse(`expected a line such as "run duel" or "until 2.0s", found "${first}"`);
     if (records === null) return refuse('expected "run PRESET" before the first step');
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
-      return refuse(`"${moment}" is not found in the rest of the run; after "until", write ${momentExamples}`);
+      return refuse(`cannot find "${moment}" in the rest of the run; after "until", write ${momentExamples}`);
     }
     steps.push({ records, event, text: others.join(' ') });
   }
-  if (steps.length === 0) return { ok: false, reason: `${file}: has no steps; begin each step with "until MOMENT"` };
+  if (steps.length === 0)
+    return {
+      ok: false,
+      reason:
+        `${file}: the lecture has no steps; ` +
+        'begin each step with a line that says where to stop, such as "until 2.0s"',
+    };
   return { ok: true, lecture: { title, steps } };
 }
 

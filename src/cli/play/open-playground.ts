@@ -115,7 +115,9 @@ export async function openQuestion(
   if (rule === undefined)
     return {
       ok: false,
-      reason: `question ${number} has only ${formatQuantity(rules.length, 'rule')}, so there is no rule ${withoutRule}`,
+      reason:
+        `the answer to question ${number} rests on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
+        `so there is no rule ${withoutRule} to break`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =

@@ -18,8 +18,8 @@ save your game as a scenario.
 Examples:
   paxos-tui play                 five friends, free play
   paxos-tui play case-1          a value is chosen; what may be proposed next?
-  paxos-tui play case-2          the next quorum reports a value
-  paxos-tui play case-3          the next quorum reports no value
+  paxos-tui play case-2          a promise reports an accepted value
+  paxos-tui play case-3          no promise reports an accepted value
   paxos-tui play case-1 --print  print all steps and their explanations
   paxos-tui play case-1 --as html --out case-1.html
   paxos-tui play --acceptors 3 --proposers 2
@@ -42,12 +42,12 @@ export function addPlayCommand(
     .command('play')
     .description('play Paxos by hand: you deliver, drop and duplicate every message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
-    .option('--print', 'print all steps of a scenario (default without a terminal)')
+    .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
     .addOption(new Option('--as <format>', 'write a web page to play in a browser').choices(['html']))
-    .option('--out <file>', 'with --as: write the page to this file')
-    .option('--acceptors <n>', 'free play: number of friends who vote (default: 5)', parseCount)
-    .option('--proposers <n>', 'free play: number of friends who may propose (default: all)', parseCount)
-    .option('--names <names>', 'free play: names of the friends, such as Ann,Bob,Cleo', parseNames)
+    .option('--out <file>', 'file for the web page that --as html writes')
+    .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
+    .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)
+    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo, if you give no scenario', parseNames)
     .addHelpText('after', helpText)
     .action(async (scenario: string | undefined, own: PlayOptions) => {
       const { playByHand } = await import('./play.js');

@@ -6,7 +6,7 @@ import type { RunCost } from '../../schema/run-cost.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words.js';
 import { batchWords } from '../../views/log-words.js';
 import { printable } from '../../views/printable.js';
-import { nothingCheckedText } from '../run/verdict-lines.js';
+import { notCheckedReason, nothingCheckedText } from '../run/verdict-lines.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
@@ -99,6 +99,9 @@ export function checkReportLines(report: CheckReport): readonly string[] {
     ...(report.core === null ? [] : [decidedValuesText(report)]),
     '',
     ...properties.flatMap((finding) => propertyFindingLines(finding, width)),
+    ...(properties.some(({ state }) => state === 'not checked')
+      ? [`("unchecked" means that ${notCheckedReason})`]
+      : []),
     '',
     ...(report.core === null ? [] : [...replayFindingLines(report.core), '']),
     ...unknown.map((reason) => `unknown: ${reason}`),
@@ -123,32 +126,38 @@ function propertyFindingLines(
   const name = property.padEnd(width);
   if (state === 'holds') return [`holds     ${name}  ${text}`];
   if (state === 'unknown') return [`unknown   ${name}  ${text}`];
-  if (state === 'not checked') return [`unchecked ${name}  needs a more detailed trace or another app: ${text}`];
+  if (state === 'not checked') return [`unchecked ${name}  ${text}`];
   return violations.flatMap((violation) => [`VIOLATED  ${name}  ${violation.text}`, ...evidenceLines(violation)]);
 }
 
 function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFinding): readonly string[] {
-  const rest = skipped === 0 ? '' : `; skipped ${formatQuantity(skipped, 'step')}, since earlier records are missing`;
+  const rest =
+    skipped === 0
+      ? ''
+      : `; skipped ${formatQuantity(skipped, 'step')}, since a gap in the recording leaves a node's state unknown`;
   if (difference === null) {
     return [`replay: this version reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   return [
-    `replay: first differs from the recording at record ${sequence} of ${node} (incarnation ${incarnation}), ` +
-      `at ${(atMs / 1000).toFixed(3)} s: ${isSame ? coreMismatchText : 'another version wrote the recording'}`,
+    `replay: the first difference from the recording is a step of ${node} at ${(atMs / 1000).toFixed(3)} s ` +
+      `(in the file, its line has "incarnation":${incarnation} and "sequence":${sequence}); ` +
+      (isSame ? coreMismatchText : 'another version of paxos-tui wrote the recording'),
     ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? ['(this version cannot take this step)']).map((line) => `  + ${line}`),
+    ...(now ?? ['(this version of paxos-tui cannot take this step)']).map((line) => `  + ${line}`),
   ];
 }
 
 const coreMismatchText =
-  'the recording is from this version, so either the file was edited or the run is not reproducible';
+  'this version of paxos-tui wrote the recording, so either the file was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);
 
 function decidedValuesText({ decided, properties, trace }: CheckReport): string {
-  if (trace !== 'steps') return `decided values are not listed: the run was recorded with trace=${trace}`;
+  if (trace !== 'steps') {
+    return `decided values are not listed: that needs every step to be recorded (--set trace=steps, not ${trace})`;
+  }
   if (decided.length === 0) return 'nothing was decided';
   const isOfLog = properties.some(({ property }) => property === 'total-order');
   const words = (value: string): string => (isOfLog ? batchWords(value) : value);

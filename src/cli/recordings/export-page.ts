@@ -26,9 +26,10 @@ export function pageText(data: PageData, records: readonly TraceRecord[], { page
 export const pageOutputProblem = (out: string | undefined): string | null =>
   out === undefined && process.stdout.isTTY ? '--as html needs an output file: add --out FILE' : null;
 
+/** `fittingPart` holds the options of `export` that select a part of the run that fits on a page. */
 type PageResult =
   | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly reason: string; readonly isTooLarge: true };
+  | { readonly ok: false; readonly reason: string; readonly isTooLarge: true; readonly fittingPart: string };
 
 export function runPageText(
   records: readonly TraceRecord[],
@@ -40,9 +41,10 @@ export function runPageText(
     // Suggests an end time at 98% of the limit. Records are not strictly in time order, so a few records further on in
     // the file may also fall before that time.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
-    const reason = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
+    const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;
-    return { ok: false, isTooLarge: true, reason: `${reason}; choose a part of the run, for example with ${window}` };
+    const reason = `${limit}; choose a part of the run, for example with ${window}`;
+    return { ok: false, isTooLarge: true, reason, fittingPart: window };
   }
   const last = shown.at(-1);
   const end =

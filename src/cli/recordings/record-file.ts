@@ -19,7 +19,8 @@ export function whyNotWritable(option: string, file: string | undefined): string
   const folderStats = statSync(folder, { throwIfNoEntry: false });
   if (folderStats?.isDirectory() !== true) return `${option} ${file}: there is no folder ${folder}`;
   const fileStats = statSync(file, { throwIfNoEntry: false });
-  if (fileStats !== undefined && !fileStats.isFile()) return `${option} ${file}: this exists, but is not a file`;
+  if (fileStats !== undefined && !fileStats.isFile())
+    return `${option} needs a file, but "${file}" is a folder or a special file`;
   try {
     accessSync(folder, constants.W_OK);
     if (fileStats !== undefined) accessSync(file, constants.W_OK);

@@ -13,7 +13,7 @@ const recordingArgument = 'a recording (may be truncated)';
 const replayHelpText = `
 Also for this command:
   --headless  print the log and the verdict
-  --json      print the trace
+  --json      print each recorded event as a line of JSON
 
 Examples:
   paxos-tui run3 --headless --record run3.ndjson
@@ -25,7 +25,8 @@ Exit codes:
 
 const checkHelpText = `
 Also for this command:
-  --json  print one object: the verdict, and each property with its violations
+  --json  print the verdict, and each property with its violations, as one JSON
+          object
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
@@ -33,11 +34,16 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
---course checks the output files of any implementation. The course has three
-checks: (1) all learners wrote the same file, (2) it contains only proposed
-values, and (3) it contains all of them. paxos-tui adds two: each value is
-learned exactly as often as it was proposed, and no file ends in mid-line.
-Without a quorum of acceptors nothing may be learned, so check 3 must then fail.
+--course checks the files that the learners of any Paxos implementation wrote.
+It makes the three checks of a university course on atomic broadcast:
+  1. All learners wrote the same file.
+  2. The file contains only proposed values.
+  3. The file contains all proposed values.
+It also checks that each value is learned exactly as often as it was proposed,
+and that no file ends in the middle of a line.
+
+If --acceptors says that too few acceptors ran for a quorum, the learners' files
+must be empty. Check 3 then fails, but this does not count as an error.
 
 Exit codes:
   0 every property holds   1 a property is violated, or a check failed
@@ -48,8 +54,8 @@ Exit codes:
 
 const whyHelpText = `
 Also for this command:
-  --json  print one object: the proof of each decision, the violations, and why
-          a decree is undecided
+  --json  print the answer as one JSON object. It has the proof of each decision
+          or the reason why there is none, and any violations
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
@@ -71,9 +77,10 @@ Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
   paxos-tui export run3.ndjson --as text
   paxos-tui export run3.ndjson --as html --out run3.html
-                                a web page on which you can alter the run
   paxos-tui export run3.ndjson --as svg --out run3.svg
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
+
+--as html writes a web page on which you can alter the run.
 
 Exit codes:
   0 the diagram was written   2 bad usage or input
@@ -98,14 +105,14 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description("check the safety of a recording, or check learners' output files by the course's rules")
+    .description("check that a recorded run was safe, or check learners' output files by the course's rules")
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many of the 3 acceptors ran; write 2/5 for 2 of 5 (default: 3)',
+      'with --course: how many acceptors ran; 2 means 2 out of 3, and 2/5 means 2 out of 5 (default: 3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)
@@ -156,6 +163,7 @@ async function runCheck(
     return checkRecording(file, { ...options, ...(junit === true ? { junit } : {}) });
   }
   if (file !== undefined) return exitWithUsageError('give a recording or --course, not both');
-  if (junit === true) return exitWithUsageError('--junit needs a recording; with --course use --json');
+  if (junit === true)
+    return exitWithUsageError('--junit works only for a recording, not with --course; use --json instead');
   return (await import('../course/check-course.js')).checkCourse(course, options.json === true);
 }

@@ -16,7 +16,7 @@ import { type DecisionReport, formatDecisionReport, reportColumns } from './why-
 export async function runWhyCommand(file: string, decreeText: string | null, isJson: boolean): Promise<number> {
   const asked = decreeText === null ? null : parseDecree(decreeText);
   if (decreeText !== null && asked === null)
-    return exitWithUsageError(`decree ${decreeText}: expected a whole number, 0 or greater`);
+    return exitWithUsageError(`expected the number of a decree or slot (0 or greater), found "${decreeText}"`);
   const decisionSearch = new DecisionSearch(asked);
   const summary = await readWithProgress(file, (record) => {
     const problem = record.kind === 'run' ? explanationProblem(record) : null;
@@ -56,12 +56,16 @@ function parseDecree(text: string): Decree | null {
 /** Returns why this run's decisions cannot be explained, or null. The caller appends the text to the file's path. */
 function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
-    return ': cannot explain decisions inside hosted programs; "paxos-tui check" verifies what their clients saw';
+    return (
+      ': this is a run of external programs, and paxos-tui cannot see how they decide; ' +
+      '"paxos-tui check" verifies what their clients saw'
+    );
   }
   const { trace = 'steps' } = preset;
   return trace === 'steps'
     ? null
-    : `: was recorded with trace=${trace}, but an explanation needs every step; record again with --set trace=steps`;
+    : `: this recording leaves out steps (trace=${trace}), but an explanation needs every step; ` +
+        'record again with --set trace=steps';
 }
 
 /**

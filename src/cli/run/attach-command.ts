@@ -13,11 +13,13 @@ Without an argument, the dashboard connects to your running cluster; if you have
 several, they are listed. To connect to a specific cluster, give the address
 that its dashboard shows.
 
-With --config it shows nodes that were started by hand with the same file:
-replicas and their clients, or the roles of a paxos.conf. They find the
-dashboard within a second or so, in whatever order you start them, and keep
-running when you close it. With --key it also shows nodes on other hosts, which
-connect to it over TCP.
+With --config, the dashboard shows the nodes that you started by hand with the
+same file. For a config.txt, these are replicas and their clients. For a
+paxos.conf, they are proposers, acceptors, learners and clients.
+
+You can start the nodes and the dashboard in any order. The nodes find the
+dashboard within a second or so, and keep running when you close it. With --key,
+nodes on other hosts can connect too, over TCP.
 
 Also for this command:
   --app <app>  with --config: the app that the replicas run (default: detected
@@ -52,16 +54,16 @@ export function addAttachCommand(
     .description('open a dashboard on a running cluster, or on nodes started by hand')
     .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your running cluster)')
     .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
-    .option('--key <file>', 'key of the cluster, if its replicas run on several hosts')
+    .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')
     .option('--port <number>', 'TCP port for nodes on other hosts (default: a free one)', wholeNumberParser(1, 65_535))
     .option(
       '--f <number>',
-      'number of failures that the cluster tolerates; must match --f of the replicas',
+      'number of failures that the cluster tolerates; use the number that you started the replicas with',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--acceptors <number>',
-      'with a paxos.conf: number of acceptors; must match --acceptors of the nodes',
+      'with a paxos.conf: number of acceptors; use the number that you started the nodes with',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

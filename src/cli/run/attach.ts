@@ -69,7 +69,7 @@ export async function followSession(
  */
 export function reportResult(watch: SessionWatch, options: RunOptions, missed: string | null = null): number {
   const preset = watch.preset();
-  if (preset === null) return exitWithUsageError('the run sent no records');
+  if (preset === null) return exitWithUsageError('no events of the run were received, so there is no verdict');
   const verdict = missed === null ? watch.verdict() : withMissingRecords(watch.verdict(), missed);
   const result = watch.result(null);
   printResult(verdict, result, String(preset.seed), options);

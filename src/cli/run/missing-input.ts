@@ -21,16 +21,17 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
-  const advice = `give a client a value with --set ${suggestedOverride}`;
+  const action = clients.length === 0 ? 'add a client and its value' : 'give a client a value';
+  const advice = `${action} with --set ${suggestedOverride}`;
   return clients.length === 0
     ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
-    : { reason: 'its clients propose nothing until you type a value in the dashboard', advice, suggestedOverride };
+    : { reason: 'its clients wait for you to type a value, but this run has no dashboard', advice, suggestedOverride };
 }
 
 function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | null {
   const isSubmitted = clients.some(({ values }) => values !== undefined && values.given.length + values.count > 0);
   if (isSubmitted || expect.outcome === 'undecided') return null;
-  const reason = 'its clients propose nothing until you type a value in the dashboard';
+  const reason = 'its clients wait for you to type a value, but this run has no dashboard';
   return { reason, advice: 'add values with --set values=100', suggestedOverride: 'values=100' };
 }
 
@@ -49,8 +50,13 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const advice = `give a client a command with --set '${suggestedOverride}'`;
+  const action = clients.length === 0 ? 'add a client with' : 'give a client';
+  const advice = `${action} a list of commands to send, for example with --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
-    : { reason: 'its clients send nothing until you type a command in the dashboard', advice, suggestedOverride };
+    : {
+        reason: 'its clients wait for you to type a command, but this run has no dashboard',
+        advice,
+        suggestedOverride,
+      };
 }

@@ -31,10 +31,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     `${property}: ${text}`,
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
-  const unchecked =
-    notChecked.length === 0
-      ? []
-      : [`not checked (needs a more detailed trace or another app): ${notChecked.join(', ')}`];
+  const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
   const reason = result.stuck === null ? [] : [`why: ${result.stuck}`];
   printLines(
     [
@@ -55,7 +52,10 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   );
 }
 
-export const nothingCheckedText = 'safety was not checked: only counters were recorded, not events';
+export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
+
+export const notCheckedReason =
+  'the recording has too little detail, or the check does not work with the application that the replicas run';
 
 /**
  * Formats a check in the words of the course's own script, which knows only OK and Failed. An undecided check is shown

@@ -125,7 +125,7 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
 function replicaCountMistake(count: number, f: number | null): string | null {
   const found = `found ${formatQuantity(count, 'line')}`;
   if (f !== null && count !== 2 * f + 1) {
-    const fitting = count % 2 === 1 ? `, which fits f = ${(count - 1) / 2}` : '';
+    const fitting = count % 2 === 1 ? `; add or remove lines, or use f = ${(count - 1) / 2}` : '';
     return `expected ${formatQuantity(2 * f + 1, 'line')}, one per replica (2f+1 with f = ${f}), ${found}${fitting}`;
   }
   if (count % 2 === 0) return `expected an odd number of lines (2f+1 replicas survive f failures), ${found}`;

@@ -32,7 +32,7 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `this file lists the replicas of a log; to start one, run: paxos-tui replica --id 0 --config ${name}`,
+    config: `this file lists the replicas of a log; to start a replica, run: paxos-tui replica --id 0 --config ${name}`,
     groups: `this file lists multicast groups; to start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
     hosts: `this file lists the nodes of a whole cluster; to start them all, run: paxos-tui ${name}`,
     'run script': `this is a run script; to start its cluster, run: paxos-tui ${name}`,
@@ -90,14 +90,16 @@ function unsupportedProgramReason(file: string, text: string): string | null {
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
   const name = /[^\\/]*$/.exec(file)?.[0] ?? '';
   const advice = {
-    'condriver.py': 'pass the run script instead: paxos-tui run.sh',
-    'clidriver.py': 'pass the run script instead: paxos-tui run.sh',
-    'driver.py': 'pass its configuration file instead: paxos-tui config.txt',
-    'manual_replica.py': 'the equivalent is "paxos-tui replica --id 0 --config config.txt"',
-    'manual_client.py': 'the equivalent is "paxos-tui client --config config.txt"',
+    'condriver.py': 'pass the shell script that starts it instead, as in "paxos-tui run.sh"',
+    'clidriver.py': 'pass the shell script that starts it instead, as in "paxos-tui run.sh"',
+    'driver.py': 'pass the file that lists the replicas instead, as in "paxos-tui config.txt"',
+    'manual_replica.py': 'to start a replica, run "paxos-tui replica --id 0 --config config.txt"',
+    'manual_client.py': 'to start a client, run "paxos-tui client --config config.txt"',
   }[name];
-  const other = `if it exchanges JSON lines, try "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
-  return `${file}: this is a program, not a cluster; ${advice ?? other}`;
+  const other =
+    'if it reads and prints messages as lines of JSON, ' +
+    `test it with "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
+  return `${file}: this is a program, not a description of a cluster; ${advice ?? other}`;
 }
 
 /**
@@ -110,7 +112,10 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
     return `${file}: this script starts one ${role} of an atomic broadcast; run "./${role}.sh 1 /path/to/paxos.conf"`;
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
-  const kit = `create one with "paxos-tui course-kit paxos", then run "bash ${shellQuoted([file])} paxos 100"`;
-  const own = 'or start the same cluster with "paxos-tui multicast"';
-  return `${file}: this course script needs a folder of programs: ${kit}; ${own}`;
+  return [
+    `${file}: this course script needs a folder with the programs that it starts`,
+    'to create that folder, run "paxos-tui course-kit paxos"',
+    `then run "bash ${shellQuoted([file])} paxos 100", where 100 is the number of values for each client`,
+    'to start the same nodes without the script, run "paxos-tui multicast"',
+  ].join('\n');
 }

@@ -88,7 +88,7 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
-  if (counts.has(role)) return `expected a line such as "${next} 3", found "${words.join(' ')}"`;
+  if (counts.has(role)) return `the number of ${role} is given twice; expected a line such as "${next} 3"`;
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected a line such as "${role} 3", found "${words.join(' ')}"`;
@@ -99,7 +99,8 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
 function addProcess(processes: HostsProcess[], words: readonly string[], lineNumber: number): string | null {
   const [host = '', port = '', kind = '', ...rest] = words;
   if (words.length < 3 || rest.length > 0 || !['con', 'cli'].includes(kind.toLowerCase())) {
-    return `expected a line such as "localhost 10000 con" or "localhost 10003 cli", found "${words.join(' ')}"`;
+    const examples = '"localhost 10000 con" for a node or "localhost 10003 cli" for a client';
+    return `expected a line such as ${examples}, found "${words.join(' ')}"`;
   }
   if (!localHosts.includes(host))
     return `expected localhost or 127.0.0.1, since all processes run on this machine, found "${host}"`;

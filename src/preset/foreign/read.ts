@@ -26,7 +26,12 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
     .toSorted((a, b) => a.id - b.id)
     .flatMap(({ client, lineNumber }) => (client === null ? [] : [{ ...client, lineNumber }]));
   const clients = ofClients.map(({ value, proposerIndex }) => ({ value, proposer: proposerIndex }));
-  const whole = presetOfHostsFile(file, read.hosts, clients, 'The nodes and clients that the run script starts.');
+  const whole = presetOfHostsFile(
+    file,
+    read.hosts,
+    clients,
+    'This cluster has the nodes and clients from your script.',
+  );
   const locationOf = ([key, index]: DataPath): string =>
     fileAndLine(file, (key === 'clients' ? ofClients[Number(index)]?.lineNumber : undefined) ?? null);
   return whole.ok ? { ok: true, uncheckedPreset: { ...whole.uncheckedPreset, locationOf } } : whole;
@@ -44,7 +49,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
     file,
     read.hosts,
     clients,
-    'The nodes of a hosts file; the clients wait for you to type a value.',
+    'This cluster has the nodes that your file lists. The clients wait for you to type a value.',
   );
 }
 
@@ -60,7 +65,7 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
   const { toleratedFailures, ports } = read.config;
   const data: LogInput = {
     title: `${formatQuantity(ports.length, 'replica')} of a message log`,
-    teaches: 'The replicas of a configuration file; the client waits for you to type messages.',
+    teaches: 'This cluster has the replicas that your file lists. The client waits for you to type messages.',
     f: toleratedFailures,
     log: { app: 'chat' },
     clients: [{}],
@@ -81,7 +86,7 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
   const written = (name: GroupName): string => `${groups[name].address} ${groups[name].port}`;
   const data: MulticastInput = {
     title: 'An atomic broadcast set up by a paxos.conf',
-    teaches: 'All learners print the submitted values in the same order. Groups and ports come from a paxos.conf.',
+    teaches: 'All learners print the submitted values in the same order. The network addresses come from a paxos.conf.',
     nodes: { proposers: 2, acceptors: 3, learners: 2 },
     values: 100,
     clients: [{ count: 2 }],

@@ -49,8 +49,8 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
     }
     if (process.isClient === (client !== null)) return [];
     const [driver, kind] = process.isClient ? ['clidriver.py', 'cli'] : ['condriver.py', 'con'];
-    const line = `since its hosts.txt entry (line ${process.lineNumber}) ends in "${kind}"`;
-    return [{ lineNumber, reason: `expected ${driver} for process ${id}, ${line}` }];
+    const role = `${process.isClient ? 'a client' : 'a node'} (marked "${kind}" in line ${process.lineNumber})`;
+    return [{ lineNumber, reason: `process ${id} is ${role}, so it must be started with ${driver}` }];
   });
   if (misfits.length > 0) return misfits;
   return processes.flatMap(({ isClient, lineNumber }, id) =>
@@ -167,7 +167,7 @@ class ScriptInterpreter {
     if (text.includes('\u00a0')) {
       this.#addMistake(
         lineNumber,
-        'the line has a no-break space, probably from a web page: replace it with a normal space',
+        'the line has a no-break space, probably from a web page; replace it with a normal space',
       );
       return;
     }

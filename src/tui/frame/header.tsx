@@ -275,7 +275,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   // The header mentions the end of a recording only if the file could not be read completely.
   const isReadWhole = (facts.readShare?.() ?? 1) >= 1;
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
-    return { text: `Over: ${endReason}`, look: looks.warn, isUrgent: true };
+    return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
     return { text: `${viewedEventText(facts)}Electing a leader ...`, look: looks.dim, isUrgent: false };
   }
