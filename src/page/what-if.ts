@@ -23,8 +23,7 @@ export type WhatIf = {
 };
 
 type Branch =
-  | { readonly ok: true; readonly records: readonly TraceRecord[] }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly records: readonly TraceRecord[] } | { readonly ok: false; readonly reason: string };
 
 /** This clock never runs by itself, since the page advances the simulation. */
 const stoppedClock = { nowMs: () => 0, after: () => () => {} };

@@ -96,8 +96,7 @@ function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): P
 // Converts checked data to a preset. It assigns node ids, converts the rules, and checks that the parts fit together.
 
 type PresetConversion =
-  | { readonly ok: true; readonly preset: Preset }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly preset: Preset } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 type PresetOrigin = {
   readonly name: string;

@@ -27,8 +27,7 @@ export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition
 
 type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
 type NetworkRequestResult =
-  | { readonly ok: true; readonly faults: NetworkFaults }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly faults: NetworkFaults } | { readonly ok: false; readonly reason: string };
 
 export function applyNetworkRequest(
   request: NetworkRequest,

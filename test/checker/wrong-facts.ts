@@ -14,12 +14,7 @@ import { b } from './trace-script.js';
 export type RunName = PlainRunName | 'decrees in trouble' | 'replicas in trouble' | 'groups in trouble';
 
 export type PlainRunName =
-  | 'decrees'
-  | 'replicas'
-  | 'each vote is needed'
-  | 'each promise is needed'
-  | 'groups'
-  | 'two acceptors';
+  'decrees' | 'replicas' | 'each vote is needed' | 'each promise is needed' | 'groups' | 'two acceptors';
 
 export type Wrong<Change> = {
   readonly property: PropertyName;

@@ -7,7 +7,14 @@ import { majorityQuorums, type QuorumSizes } from '../../paxos/quorum.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../views/node-view.js';
 import { formatQuantity, formatList } from '../../views/words.js';
-import { allMessagesLostSentence, canReach, duelText, partitionedSentence, silentNodesText } from './obstacles.js';
+import {
+  allMessagesLostSentence,
+  canReach,
+  duelText,
+  partitionedSentence,
+  silentNodesText,
+  obstacleWords,
+} from './obstacles.js';
 import { forkInto } from '../../views/fork.js';
 
 /** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
@@ -99,7 +106,7 @@ export class DecreeBlockedReason {
    * client has a value, or proposers pre-empt each other.
    */
   #electionSentence(view: ClusterView): string | null {
-    if (view.leader === null) return 'there is no leader yet: the nodes are still electing one';
+    if (view.leader === null) return `${obstacleWords.noLeader}: the nodes are still electing one`;
     if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return noValueSentence(view);
     const isOver = view.lastRecordAtMs - this.preemptedAtMs > duelEndsAfterMs * paces[view.pace].timeScale;
     if (this.preemptions < duelPreemptionsMin || isOver) return null;
@@ -162,7 +169,7 @@ function missingRoleSentence(view: ClusterView): string | null {
   const answering = acceptors.length - silent.length;
   if (answering < phase2) {
     const can = `${answering} of ${formatQuantity(acceptors.length, 'acceptor')} can vote`;
-    return `${unavailableNodesText(silent, true)}: ${can}, but a quorum needs ${phase2}`;
+    return `${unavailableNodesText(silent, true)}: ${can}, but ${obstacleWords.noQuorum} ${phase2}`;
   }
   const proposers = nodesWithRole(view, 'proposer');
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {
@@ -202,12 +209,12 @@ function noValueSentence(view: ClusterView): string | null {
   if (clients.every((node) => unavailableReason(node, false) !== null)) {
     return clients.length === 0
       ? 'there is no client'
-      : `no client has a value: ${unavailableNodesText(clients, false)}`;
+      : `${obstacleWords.noValue}: ${unavailableNodesText(clients, false)}`;
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>
     unavailableReason(node, false) === null && plans.some((plan) => plan.node === node.node && plan.value !== null);
-  return clients.some(hasValue) ? null : 'no client has a value: propose one with p';
+  return clients.some(hasValue) ? null : `${obstacleWords.noValue}: propose one with p`;
 }
 
 /** Names the nodes that cannot learn the chosen value, and says why. */

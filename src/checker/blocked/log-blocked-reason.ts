@@ -17,6 +17,7 @@ import {
   labelInView,
   type NodeStatus,
   silentNodesText,
+  obstacleWords,
 } from './obstacles.js';
 import type { MulticastSettings } from '../../paxos/groups.js';
 import { forkInto } from '../../views/fork.js';
@@ -261,9 +262,9 @@ export class LogBlockedReason {
     if (able >= needed) return null;
     if (silent.some(({ why }) => why === notReportingText)) {
       const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
-      return `${silentNodesText(silent)}: ${heard}, but a quorum needs ${needed}`;
+      return `${silentNodesText(silent)}: ${heard}, but ${obstacleWords.noQuorum} ${needed}`;
     }
-    const left = `${able} of ${formatQuantity(members.length, 'member')} to ${phase}, but a quorum needs ${needed}`;
+    const left = `${able} of ${formatQuantity(members.length, 'member')} to ${phase}, but ${obstacleWords.noQuorum} ${needed}`;
     return `${silentNodesText(silent)}, which leaves ${left}${neededNodesText(silent, needed - able)}`;
   }
 
@@ -344,7 +345,7 @@ export class LogBlockedReason {
       const most = `${able.length} of at most ${formatQuantity(acceptorsMax, 'acceptor')}`;
       const silent = silentNodesText(acceptors);
       const known = `${most} ${able.length === 1 ? 'is' : 'are'} ${availableText(acceptors)}`;
-      return `${silent === '' ? '' : `${silent}: `}${known}, and a quorum needs ${quorum}`;
+      return `${silent === '' ? '' : `${silent}: `}${known}, and ${obstacleWords.noQuorum} ${quorum}`;
     }
     const ableProposers = proposers.filter(({ why }) => why === null);
     if (ableProposers.length === 0) return `no proposer is ${availableText(proposers)}: ${silentNodesText(proposers)}`;
@@ -369,7 +370,7 @@ export class LogBlockedReason {
   }
 
   #leaderSentence(): string | null {
-    return this.hasLeader ? null : 'there is no leader yet: no ballot has a quorum of promises';
+    return this.hasLeader ? null : `${obstacleWords.noLeader}: no ballot has a quorum of promises`;
   }
 }
 

@@ -6,6 +6,17 @@ import { getOrAdd } from '../../paxos/update.js';
 import type { ClusterView } from '../../views/node-view.js';
 import { formatQuantity, formatList } from '../../views/words.js';
 
+/** Parts of the sentences about three obstacles that the dashboard shows in a special way. */
+export const obstacleWords = {
+  noLeader: 'there is no leader yet',
+  noValue: 'no client has a value',
+  noQuorum: 'a quorum needs',
+} as const;
+
+/** Whether `sentence` is about this obstacle. */
+export const isObstacle = (sentence: string | null, obstacle: keyof typeof obstacleWords): boolean =>
+  sentence?.includes(obstacleWords[obstacle]) === true;
+
 /** The available nodes by role. A partition or cut links may still separate them. */
 export type AvailableNodes = {
   readonly proposers: readonly LabelledNode[];

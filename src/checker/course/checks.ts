@@ -224,12 +224,7 @@ const firstMissingText = ({ count, first }: MissingLines, { name }: ValueFile): 
     : `, ${count === 1 ? '' : 'such as '}${quoteBytes(first.value)} (${name}, first in line ${first.line})`;
 
 export type CourseCheckName =
-  | 'same-order'
-  | 'only-proposed'
-  | 'all-learned'
-  | 'as-often'
-  | 'whole-lines'
-  | 'nothing-learned';
+  'same-order' | 'only-proposed' | 'all-learned' | 'as-often' | 'whole-lines' | 'nothing-learned';
 
 export type CourseCheck = {
   readonly name: CourseCheckName;

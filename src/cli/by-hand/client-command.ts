@@ -15,7 +15,7 @@ Press Tab to complete a word, the arrow keys for earlier lines, ctrl-d to quit.
 Without a terminal, each input line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
 
-Also for this command:
+General options that also apply:
   --app <app>  the app that the replicas run. By default, the client uses the
                app of the replicas on this host, or chat if none runs here.
 

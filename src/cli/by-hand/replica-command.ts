@@ -23,7 +23,7 @@ All replicas and clients need the same key file:
 
   paxos-tui key cluster.key
 
-Also for this command:
+General options that also apply:
   --app <app>  the app that the replicas run (default: chat), or a file with
                your own state machine
 

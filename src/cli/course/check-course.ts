@@ -109,7 +109,7 @@ function closingText(checks: readonly CourseCheck[]): string {
 }
 
 /** Creates the JSON report. Values are quoted, since JSON cannot hold arbitrary bytes. */
-export function courseJsonReport(
+function courseJsonReport(
   checks: readonly CourseCheck[],
   files: readonly ValueFile[],
   causes: readonly string[],

@@ -62,8 +62,7 @@ export function createStreamOutput(stream: Writable): LearnedValuesOutput {
 }
 
 export type OpenValuesFileResult =
-  | { readonly ok: true; readonly output: LearnedValuesOutput }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly output: LearnedValuesOutput } | { readonly ok: false; readonly reason: string };
 
 const newline = 0x0a;
 const quoteLengthMax = 40;

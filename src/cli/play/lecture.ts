@@ -29,8 +29,7 @@ export type LectureStep = {
 };
 
 export type LectureResult =
-  | { readonly ok: true; readonly lecture: Lecture }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly lecture: Lecture } | { readonly ok: false; readonly reason: string };
 
 /** Loads a lecture: a shipped one by its name, or a file. */
 export async function readLecture(name: string, installation: Installation): Promise<LectureResult> {

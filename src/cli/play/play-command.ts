@@ -6,7 +6,7 @@ import type { PlayOptions } from './play.js';
 import type { RunOptions } from '../run-options.js';
 
 const helpText = `
-Also for this command:
+General options that also apply:
   --no-color  no colours
   --ascii     draw with ASCII characters only
 

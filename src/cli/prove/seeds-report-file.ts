@@ -125,8 +125,7 @@ const worstExitCode = (failures: readonly ReportedFailure[]): number =>
 export const reportExitCode = ({ failures }: SeedsReportFile): number => worstExitCode(failures);
 
 export type ReadReportResult =
-  | { readonly ok: true; readonly report: SeedsReportFile }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly report: SeedsReportFile } | { readonly ok: false; readonly reason: string };
 
 export function readReportFile(file: string): ReadReportResult {
   let text: string;

@@ -11,7 +11,7 @@ import { exitWithUsageError } from '../say.js';
 const recordingArgument = 'a recording (may be truncated)';
 
 const replayHelpText = `
-Also for this command:
+General options that also apply:
   --headless  print the log and the verdict
   --json      print each recorded event as a line of JSON
 
@@ -24,7 +24,7 @@ Exit codes:
 `;
 
 const checkHelpText = `
-Also for this command:
+General options that also apply:
   --json  print the verdict, and each property with its violations, as one JSON
           object
 
@@ -53,7 +53,7 @@ Exit codes:
 `;
 
 const whyHelpText = `
-Also for this command:
+General options that also apply:
   --json  print the answer as one JSON object. It has the proof of each decision
           or the reason why there is none, and any violations
 
@@ -69,7 +69,7 @@ Exit codes:
 `;
 
 const exportHelpText = `
-Also for this command:
+General options that also apply:
   --log-level debug  with --as text: also draw acknowledgements, heartbeats and
                      resent messages
 

@@ -21,7 +21,7 @@ You can start the nodes and the dashboard in any order. The nodes find the
 dashboard within a second or so, and keep running when you close it. With --key,
 nodes on other hosts can connect too, over TCP.
 
-Also for this command:
+General options that also apply:
   --app <app>  with --config: the app that the replicas run (default: detected
                from the replicas on this host, or chat if none is running)
 

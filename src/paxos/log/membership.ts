@@ -235,8 +235,7 @@ type MembershipChange = {
 };
 
 type ParsedChange =
-  | { readonly ok: true; readonly change: MembershipChange }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly change: MembershipChange } | { readonly ok: false; readonly reason: string };
 
 const usage = 'expected "members add NODE remove NODE quorums 2+2", or some of these parts';
 

@@ -138,7 +138,7 @@ function step(node: LogNode, input: Input): Effect[] {
  * Continues after new decisions: applies slots, proposes more, and answers reads. The catch-up timer also calls it,
  * because something may have become possible without a message.
  */
-export function applyAndPropose(replica: Replica, effects: Effect[]): void {
+function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
   // A candidate normally checks for a quorum when a promise arrives. But a decision may have changed the members, and
   // the new members may all have promised already. So the candidate checks here, too.
@@ -171,7 +171,7 @@ function handleBoot(node: LogNode, input: Input & { type: 'boot' }, effects: Eff
   if (hasMembers) startReplica(replica, effects);
 }
 
-export function startReplica(replica: Replica, effects: Effect[]): void {
+function startReplica(replica: Replica, effects: Effect[]): void {
   requestLogIdentities(replica, effects);
   resetElectionTimer(replica, effects);
   effects.push(setTimer({ type: 'catch-up', attempt: 0 }, logTimerWaits.catchUp, 0));
@@ -237,7 +237,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
  * Handles a message. `disk` is the sender's disk id. Votes, promises and ballots count only from members, and these are
  * identified by node and disk.
  */
-export function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMessage, effects: Effect[]): void {
+function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMessage, effects: Effect[]): void {
   const { replica, bootstrap } = node;
   if (replica.replicas.includes(from)) {
     if (from !== replica.self) {
@@ -515,7 +515,7 @@ function learnDecisions(
 // Bootstrap: learning the members, and sending them to other replicas.
 
 /** Appends the effects of a bootstrap step. If the step has learned the members, the replica adopts them and starts. */
-export function applyBootstrapResult(
+function applyBootstrapResult(
   node: LogNode,
   { effects: bootstrapEffects, configurations }: BootstrapResult,
   effects: Effect[],

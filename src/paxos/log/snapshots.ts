@@ -302,7 +302,7 @@ function compactLog(replica: Replica, effects: Effect[]): void {
   const { previousSnapshot } = snapshots.storedSnapshots;
   if (membership === null || previousSnapshot === null) return;
   const durableBelow = compactableBelow(snapshots.durableSnapshots, membership, learner.appliedBelow);
-  const newCompactedBelow = durableBelow < previousSnapshot.slot ? durableBelow : previousSnapshot.slot;
+  const newCompactedBelow = Math.min(durableBelow, previousSnapshot.slot) as Slot;
   if (newCompactedBelow <= acceptor.compactedBelow) return;
   for (let slot = acceptor.compactedBelow; slot < newCompactedBelow; slot = slotPlus(slot, 1))
     acceptor.accepted.delete(slot);

@@ -331,10 +331,10 @@ function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
 // Nodes with several roles. Each role handles a message separately. These functions then remove duplicate effects, and
 // share decisions between the roles.
 
-export type LocalRoles = { readonly proposer: Proposer | null; readonly client: Client | null };
+type LocalRoles = { readonly proposer: Proposer | null; readonly client: Client | null };
 
 /** Merges the effects of all roles in one step, so that the node reports a decision once and sends each reply once. */
-export function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
+function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
   const seenKeys = new Set<string>();
   const kept: Effect[] = [];
   for (const effect of effects) {
@@ -357,7 +357,7 @@ const isReplyToSelf = ({ proposer }: LocalRoles, effect: Effect): boolean =>
   effect.type === 'send' && effect.message.type === 'decision' && effect.to.every((node) => node === proposer?.self);
 
 /** Reports a decision to the other roles of this node. The proposer stops proposing, and the client stops asking. */
-export function shareDecision({ proposer, client }: LocalRoles, decree: Decree, proposal: Proposal): void {
+function shareDecision({ proposer, client }: LocalRoles, decree: Decree, proposal: Proposal): void {
   if (proposer !== null) recordProposerDecision(proposer, decree, proposal);
   if (client !== null) recordClientDecision(client, decree, proposal);
 }

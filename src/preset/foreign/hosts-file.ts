@@ -20,8 +20,7 @@ export type HostsFile = {
 };
 
 type HostsFileResult =
-  | { readonly ok: true; readonly hosts: HostsFile }
-  | { readonly ok: false; readonly mistakes: readonly Mistake[] };
+  { readonly ok: true; readonly hosts: HostsFile } | { readonly ok: false; readonly mistakes: readonly Mistake[] };
 
 const roleNames = ['PROPOSERS', 'ACCEPTORS', 'LEARNERS'] as const;
 type RoleName = (typeof roleNames)[number];

@@ -20,8 +20,7 @@ type PaxosConf = {
 };
 
 type PaxosConfResult =
-  | { readonly ok: true; readonly conf: PaxosConf }
-  | { readonly ok: false; readonly mistakes: readonly Mistake[] };
+  { readonly ok: true; readonly conf: PaxosConf } | { readonly ok: false; readonly mistakes: readonly Mistake[] };
 
 type ConfLine = { readonly words: readonly string[]; readonly lineNumber: number };
 

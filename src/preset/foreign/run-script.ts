@@ -27,8 +27,7 @@ type ProcessLaunch = {
 type RunScript = { readonly hostsLines: readonly HostsLine[]; readonly processLaunches: readonly ProcessLaunch[] };
 
 type RunScriptResult =
-  | { readonly ok: true; readonly script: RunScript }
-  | { readonly ok: false; readonly mistakes: readonly Mistake[] };
+  { readonly ok: true; readonly script: RunScript } | { readonly ok: false; readonly mistakes: readonly Mistake[] };
 
 export function readRunScript(text: string): RunScriptResult {
   const reading = new ScriptInterpreter();

@@ -11,8 +11,7 @@ import { messageName, parseMessageType } from '../../views/message-words.js';
 import { formatMessage } from './words.js';
 
 export type DatagramSelection =
-  | { readonly ok: true; readonly datagrams: readonly Datagram[] }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly datagrams: readonly Datagram[] } | { readonly ok: false; readonly reason: string };
 
 type SelectionContext = {
   readonly protocol: PaxosProtocol;

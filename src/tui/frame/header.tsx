@@ -2,6 +2,7 @@
  * The header: the name of the run, its decisions, the verdict about safety, and the sentence that matters most at the
  * moment.
  */
+import { isObstacle } from '../../checker/blocked/obstacles.js';
 import { tableOrder } from '../../views/node-cells.js';
 import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../facts.js';
@@ -128,7 +129,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
 function stuckSegments(facts: RunFacts): readonly Segment[] {
   const { stuck } = facts.verdict;
   if (stuck === null || isElecting(facts)) return [];
-  return [{ text: `${/no quorum|a quorum needs/.test(stuck) ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
+  return [{ text: `${isObstacle(stuck, 'noQuorum') ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
 }
 
 function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
@@ -235,7 +236,7 @@ function fitWholeClauses(text: string, width: number): string {
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
   // The verdict may be a moment older than the node table, which then shows a leader already.
-  const hasLeader = cluster.leader !== null && verdict.stuck?.startsWith('there is no leader yet') !== true;
+  const hasLeader = cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
   return nodesOf(facts).every(
     ({ processState, lossRatio, mustAbstain }) =>
@@ -280,7 +281,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `${viewedEventText(facts)}Electing a leader ...`, look: looks.dim, isUrgent: false };
   }
   // Nobody can propose a value during a lecture, so this advice is left out.
-  const isUselessAdvice = state.guide?.isLecture === true && verdict.stuck?.startsWith('no client has a value');
+  const isUselessAdvice = state.guide?.isLecture === true && isObstacle(verdict.stuck, 'noValue');
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }

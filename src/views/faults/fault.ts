@@ -39,9 +39,7 @@ export type LinkFault = {
 };
 
 export type Fault =
-  | LinkFault
-  | { readonly type: 'partition'; readonly groups: FaultSettings['groups'] }
-  | NodeFaultRequest;
+  LinkFault | { readonly type: 'partition'; readonly groups: FaultSettings['groups'] } | NodeFaultRequest;
 
 export const allLinks: AffectedLinks = { type: 'links', from: null, to: null };
 
