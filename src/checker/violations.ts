@@ -197,7 +197,7 @@ export const slotProposalText = (value: string, slot: number, ballot: string): s
   `${value} for slot ${slot} in ballot ${ballot}`;
 
 /** Example: "2 promises and 3 votes". */
-export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
+export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
   `${formatQuantity(phase1, 'promise')} and ${formatQuantity(phase2, 'vote')}`;
 
 /** Describes a configuration in full, so that the reader can see where two configurations differ. */
@@ -207,7 +207,7 @@ export function configurationWords(violations: Violations, configuration: Member
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
   );
   return (
-    `configuration ${number}, which applies from slot ${from} on, needs quorums of ${quorumSizesText(quorums)}, ` +
+    `configuration ${number}, which applies from slot ${from} on, needs quorums of ${quorumAnswersText(quorums)}, ` +
     `and has the members ${formatList(each)}`
   );
 }

@@ -102,7 +102,7 @@ export class SharedRequests {
     const problem = this.#nodes.problemOfRelease(node);
     if (problem !== null) return requestRejected(problem);
     if (!this.#heldMessages.hasCopy(node, message))
-      return requestRejected(`this message is no longer waiting at ${labelOf(this.#nodes.configuration, node)}`);
+      return requestRejected(`this message to ${labelOf(this.#nodes.configuration, node)} is no longer held back`);
     this.#nodes.send(node, { type: 'held', message, how });
     return requestAccepted;
   }

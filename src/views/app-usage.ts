@@ -20,7 +20,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   bank: [
     { syntax: 'open ACCOUNT', description: 'opens an empty account' },
     { syntax: 'balance ACCOUNT', description: 'shows how much money the account has' },
-    { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from "vault", the bank's own account` },
+    { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from the bank's own account, "vault"` },
     { syntax: 'withdraw ACCOUNT AMOUNT', description: 'takes money out of ACCOUNT and moves it to "vault"' },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
     { syntax: 'total', description: 'sums all accounts and "vault", so it never changes' },

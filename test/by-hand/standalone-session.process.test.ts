@@ -182,7 +182,7 @@ test('a replica ends where it runs, as it is asked to; a client is left to whoev
   const message = { from: its, incarnation: 1, step: 0, part: 0 };
   expect(await session.request({ type: 'held', node: r0, message, how: 'deliver' })).toEqual({
     ok: false,
-    reason: 'this message is no longer waiting at r0',
+    reason: 'this message to r0 is no longer held back',
   });
   expect(await session.request({ type: 'kill', node: r0 })).toEqual({ ok: true });
   expect(await asked).toBe('kill');

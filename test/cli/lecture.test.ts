@@ -17,7 +17,12 @@ const lectures = readdirSync(installation.lecturesFolder).map((file) => path.bas
 /** The events that the figures must show, since the texts of their steps are about them. */
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
-  disk: { 3: /held nothing/, 5: /VIOLATED agreement/, 7: /held promised 1.p1/, 8: />accept 1.p0.*>rejected 1.p0/s },
+  disk: {
+    3: /held nothing/,
+    5: /VIOLATED agreement/,
+    7: /held its promise for ballot 1.p1/,
+    8: />accept 1.p0.*>rejected 1.p0/s,
+  },
   leader: {
     1: />leads at 1.r0/,
     2: />gets ok/,

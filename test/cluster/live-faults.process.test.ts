@@ -106,7 +106,7 @@ test('held messages are delivered, dropped and duplicated by hand, and decide wh
   await ask({ type: 'held', node: at(3), message: three.message, how: 'drop' });
   await seen.untilSome((record) => isFate(record, 'lost', 3));
   const late = await cluster.request({ type: 'held', node: at(3), message: three.message, how: 'deliver' });
-  expect(late).toEqual({ ok: false, reason: 'this message is no longer waiting at a3' });
+  expect(late).toEqual({ ok: false, reason: 'this message to a3 is no longer held back' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'duplicate' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'deliver' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'deliver' });

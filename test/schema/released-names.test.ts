@@ -31,22 +31,22 @@ test('each message of the first release keeps its name', () => {
 
 test.each([
   [step({ type: 'message', from: 1, message: { type: 'slot-prepare' } }), '"type":"p1a"'],
-  [step({ type: 'boot' }, [{ type: 'send', to: [1], message: { type: 'pre-vote' } }]), '"type":"canvass"'],
+  [step({ type: 'act' }, [{ type: 'send', to: [1], message: { type: 'pre-vote' } }]), '"type":"canvass"'],
   [
     step({ type: 'message', from: 1, message: { type: 'slot-promise', from: 0, compactedBelow: 4, stateVersion: 7 } }),
     '{"type":"p1b","from":0,"mark":4,"cut":7}',
   ],
-  [step({ type: 'boot' }, [{ type: 'send', to: [1], message: { type: 'decisions', endSlot: 9 } }]), '"top":9'],
+  [step({ type: 'act' }, [{ type: 'send', to: [1], message: { type: 'decisions', endSlot: 9 } }]), '"top":9'],
   [step({ type: 'boot', canVote: true, recovered: [{ type: 'log-snapshot', compactedBelow: 3 }] }), '"mark":3'],
-  [step({ type: 'boot' }, [{ type: 'persist', record: { type: 'log-snapshot', compactedBelow: 3 } }]), '"mark":3'],
+  [step({ type: 'act' }, [{ type: 'persist', record: { type: 'log-snapshot', compactedBelow: 3 } }]), '"mark":3'],
   [
     { ...head, kind: 'process', event: { type: 'exited', stderrTail: 'x' } } as unknown as TraceRecord,
     '"lastWords":"x"',
   ],
   [step({ type: 'timer', timer: { type: 'election-timeout' } }), '"type":"suspicion"'],
-  [step({ type: 'boot' }, [{ type: 'set-timer', timer: { type: 'pre-vote-timeout' } }]), '"type":"canvass-end"'],
-  [step({ type: 'boot' }, [{ type: 'leader-changed', ballot: null }]), '"type":"follow"'],
-  [step({ type: 'boot' }, [{ type: 'blocked', nodes: [2] }]), '"type":"waiting"'],
+  [step({ type: 'act' }, [{ type: 'set-timer', timer: { type: 'pre-vote-timeout' } }]), '"type":"canvass-end"'],
+  [step({ type: 'act' }, [{ type: 'leader-changed', ballot: null }]), '"type":"follow"'],
+  [step({ type: 'act' }, [{ type: 'blocked', nodes: [2] }]), '"type":"waiting"'],
   [{ ...head, kind: 'process', event: { type: 'not-reporting' } } as unknown as TraceRecord, '"type":"unheard"'],
   [{ ...head, kind: 'faults', rules: [{ types: ['slot-accept'] }] } as unknown as TraceRecord, '"types":["p2a"]'],
 ])('%j is written with %s, and comes back', (record, text) => {

@@ -171,7 +171,7 @@ describe('held messages', () => {
     expect(hand(first, 'drop')).toEqual(done);
     expect(hand(first, 'drop')).toMatchObject({
       ok: false,
-      reason: expect.stringContaining('this message is no longer waiting at'),
+      reason: expect.stringContaining('is no longer held back'),
     });
     expect(hand(second, 'deliver')).toEqual(done);
     pass(100);

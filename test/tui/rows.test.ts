@@ -159,7 +159,7 @@ describe('pages', () => {
       expect(rows.length).toBe(9);
       for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(40);
     }
-    expect(helpRows(1_000, 80, 23).join('\n')).toContain('unknown');
+    expect(helpRows(1_000, 80, 23).at(-1)).toBe(helpRows(0, 80, 1_000).findLast((row) => row.trim() !== ''));
   });
 
   test.each([40, 160])('the help cuts no key, term or command at %i columns', (columns) => {

@@ -264,7 +264,8 @@ export class LogBlockedReason {
       const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
       return `${silentNodesText(silent)}: ${heard}, but ${obstacleWords.noQuorum} ${needed}`;
     }
-    const left = `${able} of ${formatQuantity(members.length, 'member')} to ${phase}, but ${obstacleWords.noQuorum} ${needed}`;
+    const share = `${able} of ${formatQuantity(members.length, 'member')}`;
+    const left = `${share} to ${phase}, but ${obstacleWords.noQuorum} ${needed}`;
     return `${silentNodesText(silent)}, which leaves ${left}${neededNodesText(silent, needed - able)}`;
   }
 

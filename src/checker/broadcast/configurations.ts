@@ -14,7 +14,13 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { MemberConfiguration, Member } from '../../paxos/members.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import { formatList } from '../../views/words.js';
-import { type Violations, configurationWords, evidence, type EvidenceRecord, quorumSizesText } from '../violations.js';
+import {
+  type Violations,
+  configurationWords,
+  evidence,
+  type EvidenceRecord,
+  quorumAnswersText,
+} from '../violations.js';
 import type { Acceptor } from '../log/acceptors.js';
 import type { LogProperties } from '../log/log-properties.js';
 import { getOrAdd } from '../../paxos/update.js';
@@ -149,7 +155,7 @@ export class ConfigurationChecker {
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `its quorums need ${quorumSizesText(quorums)}`;
+      const sizes = `its quorums need ${quorumAnswersText(quorums)}`;
       return `${sizes}, but each must be a majority of ${this.#acceptorsMax} acceptors, or quorums might not overlap`;
     }
     if (from !== 0) return `it begins at slot ${from}, but in a broadcast every configuration must cover all slots`;

@@ -13,7 +13,7 @@ import {
   type EvidenceRecord,
   batchOrDigestText,
   configurationWords,
-  quorumSizesText,
+  quorumAnswersText,
   slotProposalText,
 } from '../violations.js';
 import { formatList } from '../../views/words.js';
@@ -324,7 +324,10 @@ export class LogProperties {
     const actual = configurationWords(this.violations, configuration);
     const told = evidence(origin, `${this.violations.label(node)} started with ${actual}`);
     const who = formatList(wanted.map((each) => this.violations.label(each)));
-    const first = evidence(origin, `the preset asks for the members ${who}, with quorums of ${quorumSizesText(sizes)}`);
+    const first = evidence(
+      origin,
+      `the preset asks for the members ${who}, with quorums of ${quorumAnswersText(sizes)}`,
+    );
     this.violations.addViolation(
       'membership',
       'the cluster did not start with the members and quorum sizes that the preset asks for',

@@ -167,7 +167,7 @@ type PlayedRun = {
 };
 
 /** Creates the preset. `changes` contains the settings that were changed only for this run. */
-export async function presetWithManualFaults(
+async function presetWithManualFaults(
   { records, userRequests, openedTarget }: PlayedRun,
   { presetsFolder }: Installation,
   changes: readonly string[] = [],

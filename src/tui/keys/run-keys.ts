@@ -266,7 +266,7 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
     return {
-      state: withFooterNotice(state, 'You can leave a lecture only by quitting: press q.', 'info'),
+      state: withFooterNotice(state, 'To leave a lecture, press q to quit.', 'info'),
       commands: [],
     };
   // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about

@@ -55,7 +55,7 @@ test('no other key ends the lecture or loses its place', () => {
 test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
   expect(press(opened, 'esc', 'esc')).toMatchObject({
     diagram: { isShown: true },
-    notice: { text: 'You can leave a lecture only by quitting: press q.' },
+    notice: { text: 'To leave a lecture, press q to quit.' },
   });
 });
 
