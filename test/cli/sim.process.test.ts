@@ -131,7 +131,7 @@ describe('many seeds', () => {
     const many = await run('sim', 'multicast', '--seeds', `${first}..60`, ...wrong);
     expect(many.code).toBe(3);
     const [, seed = '', why = '', shown = ''] =
-      /^seed (\d+) FAILED\n {2}.* still to be submitted .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(
+      /^seed (\d+) FAILED\n {2}.* still to be submitted; .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(
         many.stdout,
       ) ?? [];
     expect(shown).toBe(`sim multicast --seed ${seed} --swarm ${wrong.join(' ')}`);

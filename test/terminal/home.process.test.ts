@@ -37,7 +37,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   afterAll(() => terminal.close());
 
   test('a case is played by hand, and P leads back', async () => {
-    open('one of five accepted');
+    open('one of five nodes accepted');
     await terminal.until(/play case-2[\s\S]*next › Amy asks for/);
     terminal.press('P');
     await isHome();

@@ -198,6 +198,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 
 /** If a coverage goal is still missed after this many seeds, the summary shows `unreachableGoalHint`. */
 const seedsForFullCoverage = 1_000;
+const missingGoalsShownMax = 5;
 const unreachableGoalHint = 'they may be impossible in this cluster (for example, a duel needs two proposers)';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
@@ -208,11 +209,14 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const of = isWhole ? '' : ` of ${formatThousands(last - first + 1)}`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
+  // A few seeds miss most goals, and the whole list would push the result off the screen.
+  const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
+  const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
   return [
     `${name}, seeds ${first} to ${last}: ${formatThousands(seeds)}${of} run, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
-      unseen.length === 0 ? '' : `; missing: ${unseen.map(describeCoverageGoal).join(', ')}`
+      unseen.length === 0 ? '' : `; missing: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),
   ];
