@@ -21,8 +21,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * A new cache replaces the stored cache only if it is larger by this factor. Then the stored cache probably comes from
- * a command that needs less code.
+ * A new cache replaces the stored one only if it is larger by this factor. Such a difference suggests that the stored
+ * cache comes from a command that needs less code.
  */
 const worthwhileGrowth = 1.1;
 
@@ -32,8 +32,8 @@ const worthwhileGrowth = 1.1;
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
-  // A cache contains only the code that has run. Headless runs and the dashboard run different code, so a shared cache
-  // would slow down the start of whichever came second by half.
+  // A cache contains only the code that has run, and headless runs and the dashboard run different code. So each has
+  // its own cache. With a shared one, the mode that did not write it would take 50% longer to start.
   const cacheFile = cacheFileOf(process.argv.includes('--headless') ? `${name}-headless` : name);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
   // The bundle is pure ASCII. Decoding it as UTF-8 would take 10 ms longer.
@@ -45,9 +45,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Saves the cache when the program has run for `cacheSaveDelayMs`, but only if the new cache is much larger than the
- * stored one. A program that ends earlier saves the cache only if none is stored, since it would take 40 ms to create a
- * cache for the comparison.
+ * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. Comparing the sizes means
+ * creating the cache, which takes 40 ms. So a program that exits earlier saves a cache only if none is stored.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);
@@ -69,8 +68,8 @@ function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: n
 const fileModifiedAtMs = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 
 /**
- * Returns the path of the cache. It contains code, so no other user may be able to write to its folder. The result is
- * null if no such folder exists.
+ * Returns the path of the cache. The cache contains code, so its folder must not be writable by other users. Returns
+ * null if there is no such folder.
  */
 function cacheFileOf(name: string): string | null {
   try {

@@ -47,11 +47,11 @@ export class DashboardReporting {
    * record contains the state.
    */
   #hasStarted = false;
-  /** The fake `boot` inputs that we created to send the node's state to a dashboard. The node never processes them. */
+  /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
   /**
-   * The state dump (a fake `boot` input) that the current dashboard still waits for, or null. The dashboard needs the
-   * node's state first, so steps are reported only after the worker has reported this dump.
+   * The state dump that has not been sent to the current dashboard yet, or null. The dashboard needs the node's state
+   * first, so no step is reported until the dump has gone out.
    */
   #pendingStateDump: Input | null = null;
   #isReporting = false;
@@ -156,8 +156,8 @@ export class DashboardReporting {
   }
 
   /**
-   * Undoes the faults, the pace and the load that the dashboard requested, since no user could undo them without a
-   * dashboard.
+   * Clears the dashboard's faults and load, and returns to full speed. Without a dashboard, the user could not undo
+   * these settings.
    */
   #handleDisconnected(): void {
     const { worker, onWatchedChange } = this.options;
@@ -186,8 +186,8 @@ export type DashboardLinkOptions = {
   readonly cluster: string;
   readonly hello: WorkerToHub & { type: 'hello' };
   /**
-   * Called when a hub has accepted this node and expects its reports. `zeroMs` is the time on this machine's clock at
-   * which the run of the hub began.
+   * Called when the dashboard's server (the hub) has accepted this node and expects its reports. `zeroMs` is the start
+   * time of the dashboard's recording, on this machine's clock.
    */
   readonly onConnected: (zeroMs: number) => void;
   readonly onFrame: (frame: DashboardFrame) => void;
@@ -204,7 +204,7 @@ export type DashboardLinkOptions = {
  */
 const searchIntervalMinMs = 800;
 const searchIntervalJitterMs = 400;
-/** Maximum time by which the first search delays the start of a node. */
+/** How long a starting node waits at most for its first search for a dashboard. */
 const initialSearchTimeoutMs = 1_000;
 const closeTimeoutMs = 500;
 /**
@@ -306,8 +306,8 @@ export class DashboardLink {
     const { name: clock, zeroMs } = hubStartTime(discoveryRecord);
     const hello = { ...this.options.hello, ...(clock === null ? {} : { clock }) };
     const socket: WebSocketClient = new WebSocketClient({
-      // The discovery file's URL may contain the view token, with which the hub would treat this node as a viewer. So
-      // the token is removed from the URL. The node sends the control token in a header instead.
+      // The URL in the discovery file may contain the read-only token, which would make the hub treat this node as a
+      // viewer. So we strip that token, and send the control token in a header instead.
       url: new URL('/', discoveryRecord.url).href,
       token: discoveryRecord.controlToken,
       ...(discoveryRecord.url.startsWith('wss:') ? { clientOptions: this.options.remoteDashboards?.tlsOptions } : {}),

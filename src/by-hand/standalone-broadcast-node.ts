@@ -22,8 +22,8 @@ export type BroadcastNodeOptions = StandaloneOptions & {
 
 export type StandaloneBroadcastNode = {
   /**
-   * Submits values as a client. A value has no newline, and one character (U+0000 to U+00FF) for each byte. `requestId`
-   * identifies the values in the records.
+   * Submits values as a client. Each value is a byte string without newlines: one character (U+0000 to U+00FF) per
+   * byte. `requestId` identifies the values in the records.
    */
   submitValues(values: readonly string[], requestId?: string): void;
   /** Stops the node at once. Resolves when the dashboard has received everything. */
@@ -46,7 +46,7 @@ export const clusterIdOfName = (name: string): string => shortDigest(`run ${name
 
 const shortDigest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
-/** Starts a node. Rejects with a WorkerFailure of one sentence if the group cannot be opened. */
+/** Starts a node. Rejects with a one-sentence WorkerFailure if the multicast socket cannot be opened. */
 export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions): Promise<StandaloneBroadcastNode> {
   const { node, configuration, cluster, seed, rules, note } = start;
   const { multicast } = configuration;

@@ -122,7 +122,7 @@ export function clientNodeOptions({
   return { node, logSettings, ports, multiHostSettings, machine, diskFolder: null, logFolder: null };
 }
 
-/** Starts a node. Rejects with a WorkerFailure of one sentence if the port or the disk cannot be opened. */
+/** Starts a node. Rejects with a one-sentence WorkerFailure if the port or the disk cannot be opened. */
 export async function startStandaloneNode(start: StandaloneNodeOptions): Promise<StandaloneNode> {
   const { logSettings, ports, multiHostSettings = null } = start;
   const cluster = standaloneClusterId(logSettings, ports, multiHostSettings?.hosts ?? null);
@@ -148,8 +148,7 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
   post = udp.send;
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
-  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
-  // record.
+  // Waits for the first search for a dashboard, so that one that is already open gets this node's start record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
   worker = node.worker;
@@ -219,8 +218,8 @@ async function openHostSocket(
 }
 
 /**
- * Returns advice for a user who starts a replica on the wrong host, according to the configuration file. Usually the
- * user has copied another host's command line. So the advice suggests the replica id that the file gives this host.
+ * Returns advice for a user who starts a replica here although the configuration file puts it on another host. Usually
+ * the user has copied that host's command line, so the advice suggests this host's own replica id.
  */
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
@@ -379,7 +378,7 @@ const addressChangeWindowMs = 5_000;
 
 const startCountFileName = 'starts';
 
-/** Increases the number of starts with this disk and returns it. The number is in a file beside the disk. */
+/** Increments and returns the node's start counter, which is kept in a file beside the disk. */
 function incrementStartCount(folder: string): number {
   const path = join(folder, startCountFileName);
   try {

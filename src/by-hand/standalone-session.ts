@@ -159,8 +159,8 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}: it does not have the cluster's key`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // The notice includes our clock only on Linux. On other systems, different hosts have the same clock name, so a
-    // remote node could mistake our clock for its own.
+    // The notice includes our clock only on Linux. Elsewhere, the name that identifies a clock is the same on every
+    // host, so a remote node could mistake our clock for its own.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());
@@ -301,13 +301,13 @@ function readFileOrNull(path: string): string | null {
 
 export type RemoteListener = { readonly port: number; close(): void };
 
-/** Opens the port. 0 lets the system choose one. Rejects with an error of one sentence if that fails. */
+/** Opens the port; 0 lets the system choose one. On failure, rejects with a one-sentence error. */
 export async function openRemoteListener(options: {
   readonly hub: WebSocketHub;
   readonly cluster: string;
   readonly key: Buffer;
   readonly port: number;
-  /** Called once for each address from which a client tried to connect without the key. */
+  /** Called only for the first client that tries to connect without the key. */
   readonly onUnauthenticated: (address: string) => void;
 }): Promise<RemoteListener> {
   const { hub, cluster, key, port, onUnauthenticated } = options;

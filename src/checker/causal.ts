@@ -1,16 +1,15 @@
 /**
- * Puts the records of nodes into causal order. Records arrive in a different order: a learner's record may come 50 ms
- * before the record of the acceptor whose vote the learner counted.
+ * Puts the nodes' records into causal order. They arrive out of order: a learner's record may come 50 ms before the
+ * record of the acceptor whose vote the learner counted.
  *
  * - The records of one incarnation are ordered by sequence number. A missing number is a gap.
- * - If a message caused a step, the record of this step waits for the record of the step that sent the message.
- * - The first record of a restarted node waits for the end of the previous incarnation, unless both run at the same
- *   time.
- * - The last records of a killed process are lost. Once the process is known to have exited, steps that depend on these
+ * - The record of receiving a message waits for the record of sending it.
+ * - The first record of a restarted node waits for the end of the previous incarnation, unless the two overlap.
+ * - A killed process loses its last records. Once it is known to have exited, the steps that were waiting for those
  *   records are delivered with `senderLost`. The received message is then the only evidence of what was sent.
  * - `nodeOfLostCause` says whether a record depends on a lost one, through any number of steps, messages and restarts.
- *   If so, an earlier event that seems to be missing proves nothing: it may be in the lost record.
- * - If a node was started by hand, other nodes' records wait for its records only as long as it keeps reporting.
+ *   For such a record, a missing earlier event is no proof of a bug: the lost record may have contained the event.
+ * - Records wait for those of a hand-started node only as long as that node keeps reporting.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import type { PersistRecord } from '../paxos/effect.js';
@@ -70,8 +69,8 @@ type PersistedRecords = { readonly count: number; readonly lastRecord: PersistRe
 const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 
 /**
- * Maximum number of records that wait for the records on which they depend, for example for those of a paused node. If
- * more records wait, all of them are delivered at once, and the verdict is unknown.
+ * Maximum number of records that are held back until their causes arrive, say from a paused node. Above this limit, all
+ * of them are delivered at once, and the verdict is unknown.
  */
 const waitingRecordsMax = 100_000;
 
@@ -86,8 +85,8 @@ export class CausalOrder {
   readonly #notReporting = new Set<NodeId>();
   readonly #persisted = new Map<NodeId, PersistedRecords>();
   /**
-   * Incarnations whose next record may be ready. This is a list, since recursion along a chain of waiting records could
-   * exceed the stack.
+   * A work list of the incarnations whose next record may be ready. It replaces recursion, which could overflow the
+   * stack on a long chain of waiting records.
    */
   readonly #streamsToCheck: IncarnationRecords[] = [];
   waiting = 0;
@@ -295,8 +294,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, from newest to oldest. The last one yielded is the newest incarnation with
-   * a delivered record. That record has already waited for all older incarnations, so they need no second check.
+   * Yields the node's earlier incarnations, newest first. Stops after the first one that has had a record delivered to
+   * the listener: all older incarnations were checked before that delivery.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

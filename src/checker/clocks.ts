@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * Times at which messages were sent, by node and incarnation, then by step. These times are needed only for a wall
-   * clock, to notice that it was changed.
+   * The send times of messages, by node and incarnation, then by step. They are kept only if the timestamps come from
+   * the wall clock, to detect that somebody has reset it.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -48,9 +48,9 @@ export class Clocks {
   }
 
   /**
-   * Detects whether the wall clock was changed during the run: it was if a message arrives before it was sent. From
-   * then on, timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they contain
-   * only wall-clock times. Steps must be passed in causal order.
+   * Detects a change of the wall clock during the run: a message then seems to arrive before it was sent. From then on,
+   * timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they contain only
+   * wall-clock times. Steps must be passed in causal order.
    */
   recordStep({ node, incarnation, sequence, atMs, cause }: StepRecord): void {
     if (this.#runClock !== trustedWallClock) return;

@@ -23,11 +23,11 @@ export type ExpectationResult = { readonly state: ExpectationState['state'] | 'u
 export type ExpectationFold = {
   fold(record: TraceRecord): void;
   /**
-   * Returns the current state. `elapsedMs` is the duration of the run so far, in milliseconds at full pace. A
+   * Returns the current state. `elapsedMs` is the time so far, divided by the slowdown factor of the pace setting. A
    * simulation counts virtual time.
    */
   state(elapsedMs: number): ExpectationState;
-  /** Returns the course's checks so far. Empty unless this is an atomic broadcast and a line has been learned. */
+  /** Returns the university course's checks of learner output. Empty until a learner of a broadcast has printed. */
   checks(): readonly LearnerOutputCheck[];
 };
 
@@ -68,12 +68,12 @@ export function createExpectation(): ExpectationFold {
   };
 }
 
-/** Explains a failed expectation if no obstacle is known. */
+/** The explanation of a failed expectation when nothing is known to block the cluster. */
 export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
 
 /**
- * Returns the reason why the expected outcome was not reached; null if it was reached. If the preset expects no
- * decision, returns the reason why nothing was decided.
+ * Explains why the cluster did not get its work done. Returns null if the expectation held, unless the preset expects
+ * no decision: then the user is still told what prevented one.
  */
 export function undecidedReason(
   preset: Preset | null,
@@ -86,9 +86,8 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a truncated recording. The result is 'unknown', with two exceptions: the expectation already
- * holds, or it has failed for a reason other than its time limit. `inTime` is the expectation's state with the time
- * limit ignored.
+ * Returns the result for a truncated recording. Normally it is 'unknown'. But `last` stands if the expectation has
+ * held, or has failed for a reason other than a timeout. `inTime` is its state as if no time had passed.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;

@@ -53,11 +53,11 @@ export type Verdict = {
   readonly violationCount: number;
   /** Reasons for an unknown verdict, as sentences without a full stop. A violated verdict lists them, too. */
   readonly unknown: readonly string[];
-  /** Whether all reasons in `unknown` are about the time before this dashboard attached to a hand-started cluster. */
+  /** Whether the only thing unknown is what a hand-started cluster did before this dashboard attached. */
   readonly isOnlyUnwatched: boolean;
   /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
-  /** The time of the oldest waiting record in milliseconds of the run; null if there is none. */
+  /** The timestamp (`atMs`) of the oldest record that is held back; null if there is none. */
   readonly pendingSinceMs: number | null;
   /**
    * One sentence that explains why the current decree is not decided. Null if it is decided, or if there is no
@@ -151,7 +151,7 @@ export type CoursePropertyName = keyof typeof coursePropertySentences;
 
 export const coursePropertyNames = Object.keys(coursePropertySentences) as readonly CoursePropertyName[];
 
-/** The properties that other hosted programs must have, each as a sentence without a full stop. */
+/** The properties of hosted programs other than the course's, each as a sentence without a full stop. */
 const hostedPropertySentences = {
   'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',

@@ -18,7 +18,7 @@ const defaultViolationsMax = 20;
 const unknownReasonsMax = 20;
 
 export class Violations {
-  /** A new violation replaces this array, so that verdicts can share it. */
+  /** Never changed in place: each new violation creates a new array. So a verdict can use it without a copy. */
   violations: readonly Violation[] = [];
   violationCount = 0;
   /** Sentences about what the run could not test, as in `Verdict`. */
@@ -85,9 +85,9 @@ export class Violations {
   }
 
   /**
-   * Reports that an event which must come before `second` is missing. Normally this is a violation. But the event might
-   * have happened, and only its record is lost. So the verdict becomes unknown instead in two cases: the trace has a
-   * gap, or `second` causally follows a step that a killed process never reported.
+   * Reports that an event which must come before `second` is missing. Normally this is a violation. The verdict is
+   * unknown instead if the event's record may just be lost: the trace has a gap, or `second` causally follows a step
+   * that a killed process never reported.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);

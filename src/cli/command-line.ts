@@ -134,7 +134,7 @@ function usageErrorText(
 }
 
 /**
- * Rewrites for the error messages of the `commander` library: a pattern and its replacement. The new messages name the
+ * Pairs of pattern and replacement that reword the error messages of the `commander` library. The new messages name the
  * option and its value first, like all error messages of this program.
  */
 const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
@@ -149,7 +149,7 @@ const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^missing required argument '(.*)'$/, 'missing argument: $1'],
 ];
 
-// Creates the parser of the command line, with the options of a run, which most commands accept.
+// Creates the command-line parser. It defines the options for running a cluster, which most commands accept.
 
 function createProgram(version: string): Command {
   const collect = (value: string, before: readonly string[]) => [...before, value];

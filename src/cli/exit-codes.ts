@@ -7,8 +7,8 @@ export const exitCodes = {
   notInTime: 3,
   verdictUnknown: 4,
   /**
-   * Only `check` exits with this code. No property is violated, but a replay takes other steps than the recording,
-   * although the same version of the program wrote the recording.
+   * Only `check` exits with this code. No property is violated, but the replay diverges from the recording, although
+   * the same version of the program wrote the recording.
    */
   coreMismatch: 5,
   /** The program had an internal error. */

@@ -15,7 +15,7 @@ export type Installation = PresetsLocation & {
   /** Scripts that start the roles of the multicast course. */
   readonly courseFolder: string;
   readonly workerPath: string;
-  /** The process that relays multicast datagrams between hosted programs of the course. */
+  /** The program that relays multicast datagrams between the processes of a course submission. */
   readonly relayPath: string;
   readonly guardPath: string;
   /** The web page into which exported runs are inserted. */

@@ -13,7 +13,7 @@ export type RunOptions = {
   readonly pace?: string;
   readonly seed?: string;
   readonly record?: string;
-  /** The app of a log: a built-in one, or a state machine of the user, whose file is already loaded. */
+  /** The state machine that the replicas run: built in, or loaded already from the user's file. */
   readonly app?: AppName;
   /** Set to `kernel` to let the kernel drop datagrams. By default, this program drops them itself. */
   readonly netem?: string;
@@ -65,5 +65,5 @@ export type SimOptions = {
 
 export type SeedRange = { readonly first: number; readonly last: number };
 
-/** One of several parts of the seeds. `part` counts from 1. */
+/** One slice of the seed range: `--shard 2/4` is the second of four. `part` counts from 1. */
 export type Shard = { readonly part: number; readonly parts: number };

@@ -12,7 +12,7 @@ export type OrphanGuard = {
   /** Adds a whole process group, given the pid of its leader, since a program may have started child processes. */
   addGroup(leader: number): void;
   removeGroup(leader: number): void;
-  /** Adds all processes whose environment contains this text, in any process group. This works only on Linux. */
+  /** Makes the guard also kill every process whose environment contains this text, in any group. Linux only. */
   addEnvironmentMarker(text: string): void;
   /** Adds a firewall rule that the guard removes if this program is killed. */
   addKernelDropRule(drop: KernelDropRule): void;
@@ -21,8 +21,8 @@ export type OrphanGuard = {
 };
 
 /**
- * Starts the guard. Throws an error of one sentence if sh cannot be started. `onUnexpectedExit` is called if the guard
- * exits before this program ends it.
+ * Starts the guard, the clean-up process. Throws a one-sentence error if sh cannot be started. `onUnexpectedExit` is
+ * called if the guard exits before this program ends it.
  *
  * The guard runs in its own session, so that it survives this process. It inherits the terminal, so that it can restore
  * the terminal's modes.

@@ -82,8 +82,8 @@ const multicastProbeTimeoutMs = 1_000;
 const multicastProbeAttempts = 5;
 
 /**
- * Checks whether multicast works on the interface that the preset names. For this, sends a datagram to one of the
- * groups. Returns one sentence if the datagram does not arrive, else null.
+ * Tests multicast on the preset's network interface by sending a datagram to each of the preset's multicast groups.
+ * Returns an error message if one does not arrive, else null.
  */
 export const multicastProblem = async ({ configuration }: Preset): Promise<string | null> =>
   selectByPaxosProtocol<Promise<string | null> | null>(configuration, {

@@ -39,8 +39,8 @@ export type RunFolder = {
 };
 
 /**
- * The name of a run folder: the process id, the id of the running kernel and a random part. The process id is only for
- * the user, since processes in different containers may have the same id.
+ * The name of a run folder: the process id, the id of the running kernel and a random part. The process id is only a
+ * hint for people. It cannot identify the owner, since processes in different containers may have the same id.
  *
  * Version 0.1.0 used names without a kernel id. That version deletes a run folder if it cannot see the folder's
  * process. Our folders are safe from this, because their names do not match its pattern.
@@ -59,8 +59,8 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder. It does not create the folder, since the guard must know the path first. Throws an
- * error of one sentence if the runtime folder may belong to another user.
+ * Chooses the path of a run folder, but does not create it: the clean-up process must be told the path first. Throws a
+ * one-sentence error if the parent folder (`runtimeFolderPath`) may belong to another user.
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
@@ -231,7 +231,7 @@ type LockState = 'held' | 'free' | 'none';
 /** Maximum length of a socket address that every system accepts. Some systems cut longer ones without an error. */
 const socketPathBytesMax = 103;
 
-/** Name of the socket file until it is renamed. This name is shorter than the name of any lock, so it always fits. */
+/** A lock's socket has this name at first. It is shorter than any final name, so it fits the length limit too. */
 const temporarySocketName = 'new';
 
 /** Takes the lock. Returns null if the file system has no sockets or the path is too long. */
@@ -299,11 +299,11 @@ export function startRunFolderGuard(options: {
   readonly guardPath: string;
   readonly folder: RunFolder;
   readonly teardown: Teardown;
-  /** Returns the journal. If the guard exits unexpectedly, a warning is recorded in it. */
+  /** Returns the journal, which gets a warning if the clean-up process exits unexpectedly. */
   readonly journal: () => Journal;
   /**
-   * The end of the warning "if this program is killed, ...", for example "the nodes may keep running". The user gets
-   * this warning if the guard exits unexpectedly.
+   * The part of that warning that says what would be left behind if this program were killed, such as "the nodes may
+   * keep running".
    */
   readonly leftoverWarning: string;
 }): OrphanGuard {

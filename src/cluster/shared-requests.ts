@@ -23,7 +23,7 @@ export type RequestReceivers = {
   /** Says how the user starts a client. The error "no client is up" ends with this text. */
   readonly startClientHint: string;
   isReachable(node: NodeId): boolean;
-  /** Returns one sentence if the node cannot release a held message, else null. */
+  /** Returns the reason why the node cannot release a held message; null if it can. */
   problemOfRelease(node: NodeId): string | null;
   send(node: NodeId, frame: HubToWorker): void;
   sendToAll(frame: HubToWorker): void;

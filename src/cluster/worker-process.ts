@@ -17,10 +17,7 @@ export type WorkerExit = { readonly code: number | null; readonly signal: string
  * failure.
  */
 const stderrTailBytesMax = 2_000;
-/**
- * Time for a worker to send its reports and exit. A worker that needs longer gets SIGTERM, and after the same time
- * again SIGKILL.
- */
+/** Time for a worker to send its reports and exit. After this time it gets SIGTERM, and after twice this SIGKILL. */
 const stopGraceMs = 1_000;
 /**
  * When a worker has exited, the kernel normally closes its link. If the link stays open without a frame for this time,
@@ -47,8 +44,8 @@ export class WorkerProcess {
   #stopTimer: NodeJS.Timeout | null = null;
 
   /**
-   * Starts the process. The process is registered with the guard before it receives its options. Throws an error of one
-   * sentence if no process can be started.
+   * Starts the process, and registers it with `guard` (which kills orphans) before sending it its options. Throws a
+   * one-sentence error if no process can be started.
    */
   constructor(workerPath: string, options: WorkerOptions, guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>) {
     this.node = options.node;
@@ -141,7 +138,7 @@ function startWorker(workerPath: string): ChildProcess {
     stdio: ['pipe', 'ignore', 'pipe'],
     buffer: false,
     reject: false,
-    // execa must not end the workers. The supervisor ends them, or the guard if this process is killed.
+    // execa must not kill the workers. That is the supervisor's job, or the guard's if this process is killed.
     cleanup: false,
     forceKillAfterDelay: false,
   });

@@ -58,7 +58,7 @@ export type ProgramConventions = {
 
 type ScriptNames = { readonly [Name in GroupName]: string };
 
-/** Returns the conventions of course editions with shell scripts. `conf` is the text of the submission's paxos.conf. */
+/** Returns the conventions for the years in which the course used shell scripts. `conf` is the text of paxos.conf. */
 export const shellScriptConventions = (scripts: ScriptNames, conf: string): ProgramConventions => ({
   startCommand: (role, id, path) => [`./${scripts[role]}`, String(id), path],
   programNameOf: (role) => scripts[role],

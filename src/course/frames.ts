@@ -24,7 +24,7 @@ export type RelayCommand =
   | { readonly type: 'begin' | 'end'; readonly node: NodeId };
 
 export type RelayEvent =
-  /** The relay is ready. `isLocal` means that multicast of the programs cannot leave this machine. */
+  /** The relay is ready. `isLocal` means that the programs' multicast traffic stays on this machine. */
   | { readonly type: 'ready'; readonly isLocal: boolean }
   | { readonly type: 'opened' }
   | { readonly type: 'failed'; readonly reason: string }
@@ -40,8 +40,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * The `roleIndex` of a datagram that is addressed to one process, not to a role. The relay sends it to the address from
- * which that process last sent.
+ * The `roleIndex` of a datagram that is addressed to one process, not to a role. The relay sends such a datagram to the
+ * source address of that process's latest datagram.
  */
 export const directDatagramRoleIndex = 255;
 

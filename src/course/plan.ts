@@ -1,4 +1,4 @@
-/** The plan of a run of the course's programs, and the preset at the beginning of its recording. */
+/** The settings for running a course submission, and the preset that describes them in the recording. */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type GroupName, nodeInGroup } from '../paxos/groups.js';
@@ -30,10 +30,7 @@ export type CoursePlan = {
   readonly hasLateLearner: boolean;
   /** For each client, the values that it receives on standard input. */
   readonly values: readonly (readonly string[])[];
-  /**
-   * Rate at which each client receives values. If it is null, the client receives all values at once, as from the
-   * harness.
-   */
+  /** Rate at which each client is fed values. Null means all at once, as the course's test harness does it. */
   readonly valuesPerSecond: number | null;
   /** Time between the start of the proposers and that of the clients. */
   readonly clientStartDelayMs: number;

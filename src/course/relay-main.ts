@@ -28,8 +28,8 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives the datagrams that the program sends to its own role. The relay opens this socket only after the program
-   * listens, since otherwise a program that does not share its port could not open its own socket.
+   * Receives what the program sends to its own role, such as from proposer to proposers. This socket uses the program's
+   * port, so the relay opens it second: a program without port sharing could not bind the port otherwise.
    */
   ownRoleSocket: Socket | null;
   /** The address from which the program sent last. */
@@ -44,12 +44,12 @@ type RelayedProgram = ProgramAddress & {
 };
 
 const pollIntervalMs = 40;
-/** Time after which a program is assumed to listen, on systems that do not report it. */
+/** Where the system does not list open sockets, we assume that a program is listening after this time. */
 const assumedStartDurationMs = 1_500;
 /**
- * Limits on the unread datagrams in a program's socket. A socket holds about 200 small datagrams. The relay sends in
- * larger bursts than a program does, so without limits it could overflow the socket. With them, a program loses
- * datagrams only if it stops reading.
+ * Limits on the unread datagrams in a program's socket, well below the 200 or so small ones that a socket holds. The
+ * relay's traffic is burstier than a program's, and could otherwise overflow the socket. With these limits, a program
+ * loses datagrams only if it stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
@@ -108,9 +108,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
     if (proxyPorts.has(port)) return; // The relay itself has sent this datagram.
-    // Each program has its own multicast group, so the sender is usually the owner of this group. But another program
-    // may have read the group's address in a message and sent to it. So we first try to identify the sender by its
-    // port.
+    // Each program is configured to send to its own multicast group, so the sender is usually `program`. But another
+    // program may have seen this address in a message and used it. So we first try to identify the sender by its port.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -249,8 +248,8 @@ function bindSocket(
 }
 
 /**
- * Whether multicast stays on this machine by default. The route is found by connecting a UDP socket, which sends
- * nothing.
+ * Whether multicast stays on this machine by default. To find out, we connect a UDP socket to a multicast address and
+ * see whether its local address is loopback. Connecting sends no packet.
  */
 function isMulticastLocal(): Promise<boolean> {
   const socket = createSocket('udp4');
@@ -281,8 +280,7 @@ const pollProgramSockets = (): void => {
 pollProgramSockets();
 void isMulticastLocal().then((answer) => sendEvent({ type: 'ready', isLocal: answer }));
 
-// Reads from /proc which processes listen on which UDP port, how much input waits there, and how much the system has
-// dropped.
+// Reads the UDP sockets from /proc: the process and port of each, its unread bytes, and its dropped datagrams.
 
 type UdpListener = {
   readonly port: number;

@@ -20,7 +20,7 @@ export type Relay = {
   readonly pid: number;
   /** Words to put before a command, so that it runs in the relay's network. */
   readonly commandPrefix: readonly string[];
-  /** Whether multicast of the programs cannot leave this machine. */
+  /** Whether the programs' multicast traffic stays on this machine. */
   readonly isMulticastLocal: boolean;
   sendCommand(command: RelayCommand): void;
   sendDatagram(datagram: RelayedDatagram): void;

@@ -1,10 +1,10 @@
 /**
- * A run of the course's programs (`host --course`). The programs are started as the course's harness starts them. A
- * relay between the programs loses, delays and holds their datagrams. Clients receive their values on standard input,
- * and learners print the values that they learn.
+ * Runs a course submission (`host --course`), starting its programs as the course's test harness does. A relay between
+ * the programs loses, delays and holds their datagrams. Clients receive their values on standard input, and learners
+ * print the values that they learn.
  *
- * Only such runs have a folder with the programs (folder.ts, conf.ts) and a relay (relay.ts starts relay-main.ts). All
- * hosted runs share the other parts, which src/hosted/hosted-session.ts lists.
+ * The submission's folder (folder.ts, conf.ts) and the relay (relay.ts starts relay-main.ts) are specific to the
+ * course. Everything else is shared with other hosted programs, and is listed in src/hosted/hosted-session.ts.
  */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -45,9 +45,9 @@ type CourseNode = ProgramNode & {
   readonly role: GroupName;
   readonly address: ProgramAddress;
   onListening: () => void;
-  /** Number of lines that the node's latest process has printed as a learner. */
+  /** For a learner: the number of lines that its latest process has printed. */
   printedLineCount: number;
-  /** Number of values that the node has received as a client since the run began. */
+  /** For a client: the number of values written to its standard input since the run began. */
   submittedValueCount: number;
 };
 
@@ -74,7 +74,7 @@ const pollIntervalMs = 50;
 const silenceCheckIntervalMs = 10_000;
 const roleStartOrder: readonly GroupName[] = ['acceptors', 'learners', 'proposers'];
 
-/** Starts a run. Throws an error of one sentence if the run's folder cannot be created. */
+/** Starts a run. Throws a one-sentence error if the run's folder cannot be created. */
 export const hostCoursePrograms = (plan: CoursePlan, options: CourseOptions): Promise<HostedCluster> =>
   openOrTearDown((teardown) => new CourseSession(plan, options, teardown).cluster);
 
@@ -350,7 +350,7 @@ class CourseSession {
     await this.#run.sleepLoadAdjusted(1_000);
   }
 
-  /** Writes the values to a client's standard input. The input is closed after the last value, as in the harness. */
+  /** Writes the values to a client's standard input, then closes it, as the course's own test scripts do. */
   async #writeValues(client: CourseNode, program: Program, values: readonly string[]): Promise<void> {
     const { valuesPerSecond } = this.plan;
     const sinceMs = this.#run.nowMs();

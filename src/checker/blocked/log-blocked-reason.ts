@@ -25,7 +25,7 @@ import { forkInto } from '../../views/fork.js';
 /** A duel of leaders is reported after this number of pre-emptions without an applied slot. One or two are normal. */
 const duelPreemptionsMin = 4;
 
-/** Describes a member that runs with another disk than the one in the configuration. */
+/** Describes a member whose disk is not the one listed in the configuration. */
 const wrongDiskText = 'unable to vote (disk lost)';
 
 type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
@@ -92,7 +92,7 @@ export class LogBlockedReason {
 
   #obstacle(view: ClusterView): string | null {
     const { preset } = view;
-    // At trace level `counters`, the records do not show the obstacle.
+    // At trace level `counters`, the records do not show what blocks the cluster.
     if (preset === null || preset.trace === 'counters') return null;
     return selectByPaxosProtocol(preset.configuration, {
       decrees: () => null,
@@ -392,18 +392,18 @@ const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
 /**
- * Returns the word for the nodes that are known to work: "available", or "reporting" if some node does not report,
- * since that node might be available, too.
+ * Returns the adjective for the nodes that are known to work. Normally it is "available". If some node is not
+ * reporting, that node might be available too, so the others are only called "reporting".
  */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Says which members must come back for a quorum, as the end of a sentence: ", so r1 must come back". Returns an empty
- * text if no member has lost its disk.
+ * Says which members must come back for a quorum, as the end of a sentence: ", so r1 must come back". If no member has
+ * lost its disk, any of them will do, and the text is empty.
  *
- * Only members that still have their disks can help. If there are too few of them, the text says that the log cannot
- * continue. A member without its disk cannot be replaced either, since a membership change needs a quorum itself.
+ * Only members that still have their disks can help. If there are too few, the text says that the log cannot continue.
+ * Replacing the other members is no way out, since a membership change itself needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -1,4 +1,4 @@
-/** Sentences about the obstacles of decrees and logs: unavailable nodes, duels of leaders, partitions, and cut links. */
+/** Sentences that say what blocks a decree or a log: unavailable nodes, duelling leaders, partitions and cut links. */
 import { arePartitioned } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -48,7 +48,7 @@ export function duelText(view: ClusterView, rivals: ReadonlySet<NodeId>, ballots
   return `${formatList(labels)} pre-empt each other, ${formatQuantity(ballots, 'ballot')} so far`;
 }
 
-/** Returns the label of a node. A member of a log that the view does not list yet gets the usual label of a replica. */
+/** Returns a node's label. For a node that is not in the view yet, the label is "r3" in a log, else "n3". */
 export const labelInView = ({ nodes, logView }: ClusterView, node: NodeId): string =>
   nodes.get(node)?.label ?? `${logView === null ? 'n' : 'r'}${node}`;
 

@@ -52,8 +52,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records that an acceptor stored a configuration. The disk record may list two configurations. In that case the
-   * acceptor knows that the first configuration is active.
+   * Records that an acceptor stored a configuration: the last one in the disk record. An acceptor writes a record with
+   * two entries only if it knows an active configuration, and puts that one first.
    */
   recordPersistedConfigurations(
     node: NodeId,

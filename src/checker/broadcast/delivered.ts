@@ -29,7 +29,7 @@ export class DeliveredLog {
   readonly #recentLines: DeliveredLine[] = [];
   readonly #decidedAhead = new Set<string>();
 
-  /** Calls `placed` with each value once, in the order of the log. */
+  /** `onDelivered` is called once for each value, in log order. */
   constructor(
     private readonly slots: SlotLedger,
     private readonly onDelivered: (placed: DeliveredValue) => void,
@@ -73,7 +73,7 @@ export class DeliveredLog {
     this.deliverDecidedSlots();
   }
 
-  /** Adds the lines of further slots, up to the first slot whose value is unknown. */
+  /** Appends the values of newly decided slots to the expected output. Stops at the first slot with no known value. */
   deliverDecidedSlots(): void {
     for (;;) {
       const history = this.slots.findHistory(this.nextSlot);

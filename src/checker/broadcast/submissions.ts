@@ -27,7 +27,7 @@ export class SubmittedValues {
   readonly #sessionOf = new Map<NodeId, number>();
   readonly #knownSessions = new Set<number>();
   readonly #valueDigests = new Set<number>();
-  /** Whether a client was killed, so that its last reports may be lost. */
+  /** Whether a client was killed. If so, its last reports may be lost. */
   #wasClientKilled = false;
   readonly unknownReasons = new Set<string>();
 

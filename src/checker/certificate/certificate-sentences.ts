@@ -16,7 +16,7 @@ import { compactValue } from '../single/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 
 type CertificateNames = {
-  /** Names the node with this id. In a log, the id may also be a member id from a ballot. */
+  /** Returns a node's label. Also accepts the member ids in a log's ballots, such as 103 for node 3. */
   readonly nodeLabel: (node: NodeId) => string;
   /** Names a client. Clients that were started by hand may have ids of any size. */
   readonly clientLabel: (node: NodeId) => string;

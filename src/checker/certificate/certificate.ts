@@ -1,7 +1,7 @@
 /**
- * Answers "Why was this chosen?" for each decided value. A certificate shows the ballot and the quorum, the earlier
- * promises of each acceptor, and how the value was adopted from ballot to ballot since a client first submitted it.
- * Certificates do not judge what happened, so they also work for broken clusters. The records may come in any order.
+ * Answers "Why was this chosen?" with a certificate for each decided value. It shows the ballot, the quorum, each
+ * acceptor's earlier promises, and the value's path from the client through the ballots that adopted it. Certificates
+ * only describe what happened, so they also work for broken clusters. Records may come in any order.
  */
 import {
   type Ballot,
@@ -50,7 +50,7 @@ export type Certificate = VoterSet & {
    * nothing was chosen.
    */
   readonly votes: readonly Vote[];
-  /** The proposals through which the value was adopted, with the newest ballot first. */
+  /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
    * Tells who submitted the value: the client whose request led to the oldest proposal in `chain`. If this client is
@@ -58,8 +58,8 @@ export type Certificate = VoterSet & {
    */
   readonly submission: ClientSubmission | null;
   /**
-   * The client request that the value came from, as the value's original proposer received it. The original proposer is
-   * the node that made the oldest proposal in `chain`. Null if the request is unknown.
+   * The client request that brought the value to its first proposer (the node that made the oldest proposal in
+   * `chain`). Null if the request is unknown.
    */
   readonly request: ClientSubmission | null;
   /** Nodes that learned the decision, in the order in which they learned it. */
@@ -226,7 +226,7 @@ function firstChosenProposal(events: DecreeEvents, value: string, quorum: number
 
 /**
  * Traces the chosen value back through the ballots. The list begins with the chosen proposal. Next comes the proposal
- * from which its proposer adopted the value, and so on. The loop ends, since it follows only ever lower ballots.
+ * from which its proposer adopted the value, and so on. The loop ends, since the ballot decreases at every step.
  */
 function adoptionChainOf(events: DecreeEvents, chosen: Proposal): readonly ProposalOrigin[] {
   const links: ProposalOrigin[] = [];

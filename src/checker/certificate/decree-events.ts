@@ -282,7 +282,7 @@ export class DecreeEventsFold {
   }
 }
 
-/** Infers a lost record of the sender from its message. */
+/** The sender's trace record is lost, so this infers what the sender did from the message that arrived. */
 function inferLostReport(
   events: DecreeEvents,
   { node, atMs }: StepRecord,

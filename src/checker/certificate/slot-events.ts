@@ -1,6 +1,6 @@
 /**
- * Collects the steps of each slot in causal order. A certificate is made from them. A promise covers many slots, so
- * promises are stored by ballot. When a value is proposed in a slot, the promises of its ballot are used.
+ * Collects the steps of each slot in causal order, for the certificate that explains why its value was chosen. One
+ * promise covers many slots, so we store promises by ballot, and look them up when that ballot proposes a value.
  */
 import {
   type Ballot,

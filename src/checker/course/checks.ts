@@ -166,7 +166,7 @@ function differingLineFinding(one: ValueFile, other: ValueFile, index: number): 
   return { file: other.name, line, value: theirs, text };
 }
 
-/** Says how the files differ from this line on. */
+/** Describes how the two files differ, starting at line `index`. */
 function describeDifference(one: ValueFile, other: ValueFile, index: number): string {
   if (isTornLine(other, one, index)) return `that line of ${other.name} is incomplete`;
   if (isTornLine(one, other, index)) return `that line of ${one.name} is incomplete`;

@@ -1,6 +1,6 @@
 /**
- * Judges hosted programs of the course while they run, by the values that clients get and learners print. The messages
- * between the programs are not judged, since each implementation has a protocol of its own.
+ * Checks programs written for the university course while they run. It looks only at the values that clients are given
+ * and that learners print. It ignores the programs' messages, since each implementation has its own protocol.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/groups.js';
@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * A copy of `submittedCount` from the latest time when a quorum of acceptors was running. A learner may print the
-   * value at most this often, since later submissions cannot have been decided.
+   * The value of `submittedCount` when a quorum of acceptors was last running. Later submissions cannot have been
+   * decided, so a learner may print the value at most this many times.
    */
   countWithQuorum: number;
 };

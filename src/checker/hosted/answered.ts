@@ -25,7 +25,7 @@ export class HostedAnswerTracker {
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
 
-  /** The nodes that have decided, in a simulation of the user's own protocol. These nodes have no clients. */
+  /** The nodes that have decided, in a simulation of the user's own protocol. Such a run has no client requests. */
   readonly #decidedNodes = new Set<NodeId>();
 
   fold(record: TraceRecord): void {

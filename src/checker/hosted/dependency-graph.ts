@@ -64,9 +64,9 @@ export class DependencyGraph {
    * Finds a path that contradicts real time: the path's last transaction was answered before its first one began.
    * Returns the edges of the path, or null if the search finds no such path.
    *
-   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. A violation may also
-   * involve several real-time orderings ("A was answered before B began"). It needs no search of its own, since it
-   * always contains a path that contradicts a single one.
+   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. Violations that combine
+   * several real-time orderings ("A was answered before B began") need no separate search: each of them contains a path
+   * that contradicts just one ordering.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
@@ -89,8 +89,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Visits the successors of a search state. A search state is a transaction together with the rule's one bit of
-   * memory, encoded as `2 * transaction + memory`.
+   * Visits the successors of a search state. A state is `2 * transaction + memory`, where `memory` is the bit in which
+   * `rule` remembers something about the previous edge (see `PathRule`).
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;

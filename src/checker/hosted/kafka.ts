@@ -149,8 +149,8 @@ export class KafkaChecker implements WorkloadChecker {
   /**
    * Checks the committed offsets that a program returned. An offset may be at most one above the highest that a client
    * asked to commit (or 0 if none did), since a program may return the next offset to read. A higher offset is a
-   * violation, since a client that resumed from it would skip messages. An offset that is too low is only counted,
-   * since this workload allows clients to read messages again.
+   * violation, since a client that resumed from it would skip messages. An offset that is too low only gets a
+   * remark in the verdict, since this workload allows clients to read messages again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);

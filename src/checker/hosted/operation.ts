@@ -30,7 +30,7 @@ export type WorkloadChecker = {
   recordAnswer(operation: HostedOperation): void;
   /** Judges each step of the nodes. It is absent if only the observations of clients count. */
   recordStep?(record: StepRecord): void;
-  /** Runs searches that take time. It is called a few times a second. */
+  /** Runs the expensive searches for violations. Called a few times a second. */
   judge?(): void;
   /** Finishes the checks at the end of the trace. */
   finish?(): void;

@@ -106,10 +106,7 @@ export class RegisterChecker implements WorkloadChecker {
     );
   }
 
-  /**
-   * Drops operations on which no later one can depend, so that judging a key takes the same time however long the key
-   * is used.
-   */
+  /** Drops operations on which no later one can depend, so that checking a key does not get slower over time. */
   #forgetPast(key: RegisterHistory, accesses: readonly Access[]): void {
     const pendingFrom = Math.min(...[...this.#pending].map(({ callIndex }) => callIndex));
     const relevant = relevantAccesses(accesses, pendingFrom);
@@ -258,8 +255,8 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
   const finding = checkLinearizable(accesses);
   if (finding === null) return searchLinearization(accesses);
   if (finding !== false) return finding === true ? 'fits' : finding;
-  // Finds the first answer that fits no order, by binary search over the prefixes of the history. This works because
-  // once a prefix is not linearizable, no longer prefix is linearizable either.
+  // Finds the first answer that fits no order, by binary search over the prefixes of the history. This works because a
+  // prefix that is not linearizable stays that way when it is extended.
   const ends = accesses.flatMap(({ operation }) => operation.completion?.index ?? []).sort((a, b) => a - b);
   let [from, to] = [0, ends.length - 1];
   while (from < to) {
@@ -376,8 +373,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the operation `one` may have seen the value of a write (the second argument). For a failed `cas`, the result
- * is false if that value was certainly overwritten before the `cas` began.
+ * Whether the first operation may have seen the value that the second one wrote. If the first is a failed `cas`, the
+ * answer is no when that value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -27,16 +27,16 @@ type RegisterValue = {
   replacedBy: RegisterValue | null;
 };
 
-/** Values in order. Each value directly replaced the previous one, so no other value can come between them. */
+/** Values linked by successful `cas` operations, such as 1 -> 2 -> 3. No other value can come between them. */
 type ValueChain = readonly RegisterValue[];
 
-/** What the search assumes about the order of operations, to make room for each failed `cas`. */
+/** The search's guesses about the order of operations. Each guess explains why some `cas` failed. */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Pairs of chains whose order the search assumes. [a, b] means that chain `a` ends before chain `b` begins. Each
-   * chain is identified by its first value.
+   * Guessed orders of two `ValueChain`s: [a, b] means that the chain that begins with value `a` ends before the chain
+   * that begins with value `b`.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -99,7 +99,7 @@ function splitByCertainty(accesses: readonly RegisterAccess[]): {
   return { certain, unread: [...open.values()].sort((a, b) => a.from - b.from) };
 }
 
-/** Groups the values into chains. Returns null if a read value was never written, or if a value was replaced twice. */
+/** Builds the `ValueChain`s. Returns null if a value was read but never written, or was replaced by two `cas` calls. */
 function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain[] | null {
   const always = { from: Number.NEGATIVE_INFINITY, until: Number.NEGATIVE_INFINITY };
   const registerValues = new Map<string, RegisterValue>([
@@ -132,7 +132,7 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
     for (let { replacedBy } = founder; replacedBy !== null; { replacedBy } = replacedBy) chain.push(replacedBy);
     return chain;
   });
-  // Values that replaced each other in a cycle belong to no chain. Such a history is impossible.
+  // Values that replaced each other in a cycle (1 -> 2 -> 1) are in none of `chains`. Such a history is impossible.
   return chains.flat().length === registerValues.size ? chains : null;
 }
 
@@ -162,7 +162,7 @@ function orderChains(
   return order;
 }
 
-/** Returns the time bounds of a chain; null if the chain is impossible by itself. */
+/** Returns the time bounds of a `ValueChain`; null if the times of its own operations contradict its order. */
 function boundsOf(
   valueChain: ValueChain,
   { earliestWriteTimes, latestWriteTimes }: OrderAssumptions,
@@ -182,11 +182,11 @@ function boundsOf(
 }
 
 /**
- * Tries to give each failed `cas` a position in `order` at which the register does not have the expected value. Returns
- * null if this succeeds. Otherwise returns the `cas` about which the search should make its next assumption.
+ * Tries to place each failed `cas` in `order`, at a point where the register does not hold the value that it expected.
+ * Returns null on success. Otherwise returns the `cas` whose failure the search should try to explain next.
  *
- * Normally that is the first `cas` without a position. But the search may already have made an assumption about it (it
- * is in `decided`). An earlier `cas` may then be in its way, so an earlier one that is not in `decided` is preferred.
+ * Normally that is the first `cas` that cannot be placed. If the search has already guessed an explanation for that one
+ * (see `decided`), an earlier `cas` may have been placed too late. So an earlier, undecided `cas` is preferred.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -256,8 +256,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes that are worth trying. If some failed `cas` expected the value of a write, that write
-    // is always tried (`told`). All other writes are interchangeable here, so only the earliest is tried (`first`).
+    // Picks the unanswered writes that are worth trying. `told` are those whose value some failed `cas` expected; all
+    // are tried. No operation mentions the values of the rest, so trying the earliest (`first`) is enough.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -110,7 +110,7 @@ export class ConsensusChecker extends AnswerChecker {
   }
 }
 
-/** Judges a simulated protocol of the user: all nodes decide the same, and its own invariants hold. */
+/** Checks a user-written protocol in a simulation: all nodes agree, and the protocol's invariants hold. */
 export class ProtocolChecker implements WorkloadChecker {
   #firstDecision: { readonly value: string; readonly origin: EvidenceRecord } | null = null;
   #firstStep: EvidenceRecord | null = null;

@@ -23,8 +23,8 @@ type Step = {
   readonly isWrite: boolean;
   readonly key: KeyHistory;
   /**
-   * The value that was read or written; null if there is none. For a list, only the last element is kept, since it
-   * determines the elements before it.
+   * The value that was read or written; null if there is none. For a list, only the last element is kept: lists are
+   * append-only and elements are unique, so it identifies the whole list.
    */
   readonly value: string | null;
   /** Describes a contradiction between the read and this transaction's own earlier steps. Absent if there is none. */
@@ -171,7 +171,7 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Describes the writes whose order is unknown. Registers show the order of two writes only if the later transaction
+   * Describes the writes whose order is unknown. Two writes to a register can be ordered only if the later transaction
    * read the key before writing it.
    */
   #unorderedWritesText(): readonly string[] {
@@ -337,8 +337,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes have no known order. They are sorted by call time. Reading
-     * a list reveals the order of its elements, so an append is included only if no transaction has read it.
+     * For each key, the committed transactions whose writes have no known order, sorted by call time. If the key holds
+     * a list, these are only the appends that nobody has read, since a read shows the order of the elements.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -365,9 +365,8 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Adds an edge from the reader to each write that is certainly newer than the version that it read. If it read
-        // the initial version, every write is newer. If it read the version of a write W, the newer writes are those
-        // that began after W was answered.
+        // Adds an edge from the reader to each write that is certainly newer than the version read. All writes are
+        // newer than the initial version. A write is newer than write W if it began after W was answered.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -392,8 +391,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted. So its edges have the kind `openWrite`, which counts only in
-      // `read-committed` and stronger models.
+      // An unanswered transaction may have been aborted. So its edges have the kind `openWrite`, which the cycle search
+      // ignores for `read-uncommitted`, the weakest model.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {

@@ -1,5 +1,5 @@
 /**
- * Checks what each replica applies.
+ * Checks what each replica applies. R2 to R4 are invariants from the paper "Paxos Made Moderately Complex".
  *
  * - Total order (R2, R4): a replica applies every slot in order, or installs a snapshot in place of some slots.
  * - Applied-is-prefix (R3): all replicas have the same history hash at the same slot.

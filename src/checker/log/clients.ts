@@ -113,9 +113,9 @@ export class ClientChecker {
   }
 
   /**
-   * Judges this client's decided commands for which no call was reported. `origin` is a step that the client has just
-   * reported. Only commands that were executed before that step are judged. A client reports its steps in order, so the
-   * records of their calls would have arrived by now.
+   * Judges decided commands that this client has never reported sending. `origin` is the client's latest reported step,
+   * and only commands executed before it are judged. A client reports its steps in order, so a report of sending such a
+   * command would have arrived by now.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -125,7 +125,7 @@ export class ClientChecker {
     }
   }
 
-  /** Infers requests from a received message, if the client's own report of them is lost. */
+  /** Infers a client's requests from a message that a node received, when the client's own trace record is lost. */
   inferCalls(client: NodeId, session: number, commands: string, origin: EvidenceRecord): void {
     for (const { sequence, operation } of commandsOf(commands) ?? []) {
       if (this.#sessions.get(session)?.has(sequence) !== true) this.onUnreportedCall(operation);
@@ -160,7 +160,7 @@ export class ClientChecker {
     for (const asked of this.#readsAhead) if (!this.#isAhead(asked)) this.#judgeAnswer(asked, false);
   }
 
-  /** Reports a slot whose text is not a batch of commands, so that no client can have sent it. */
+  /** Reports a slot whose text is not a batch of commands. No client can have sent such a value. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
     const text = `slot ${slot} does not contain a valid batch of commands`;
     const first = evidence(origin, 'the value cannot be read as a list of commands, so no client can have sent it');
@@ -179,8 +179,8 @@ export class ClientChecker {
     before: string,
     origin: EvidenceRecord,
   ): void {
-    // A membership command may be decided twice with different disk ids: two leaders proposed it, and each had seen a
-    // different disk on a joining node. That is still one operation.
+    // A membership command names the joining node's disk id. Two leaders may have seen different disks on that node, so
+    // the command may be decided twice with different ids. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text = `slot ${slot} contains "${now}" under a request number that its client had already used for "${then}"`;
@@ -468,8 +468,8 @@ class CommandsWithoutCall {
   }
 }
 
-// Reads whose replica was killed before it reported which state it read. The answer must match some state that the
-// decided log had after the read began.
+// Checks a read when its replica was killed before reporting which state it answered from. The answer must match some
+// state that the decided log had after the client's call.
 
 const noOperations: readonly ClientOperation[] = [];
 
@@ -489,10 +489,9 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Checks that the answer of a read matches some state that the read could have seen. If no known state matches, the
-   * right state might still be unknown to the checker. So the check waits for an operation that began after the read
-   * was answered. Once that operation has a position in the log, the checker knows all states that the read could have
-   * seen, and reports a violation.
+   * Checks that the answer of a read matches some state that the read could have seen. If none matches, the checker may
+   * just not know the right state yet. It knows all possible states once the log contains an operation that began after
+   * the answer, so it waits until then. If there is still no match, it reports a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

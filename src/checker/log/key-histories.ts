@@ -94,7 +94,7 @@ export class KeyHistories {
     this.#keys.clear();
   }
 
-  /** Ends the trace: all remaining events are searched. */
+  /** Called at the end of the trace. Passes all remaining events to the linearizability search. */
   endTrace(): void {
     for (const [key, history] of this.#keys) this.#handOn(key, history, Number.POSITIVE_INFINITY);
   }
@@ -240,8 +240,7 @@ export class LinearizabilitySearch {
   finding: LinearizabilityResult = 'linearizable';
 
   /**
-   * `budget` is the number of operations that the search may try before it gives up. The count restarts whenever all
-   * calls are answered.
+   * The search gives up after trying `budget` operations. The count is reset whenever no call is waiting for an answer.
    */
   constructor(
     private readonly model: SequentialModel,
@@ -255,7 +254,7 @@ export class LinearizabilitySearch {
     return this.#searchStates.map(({ state }) => state);
   }
 
-  /** Adds an event. Events must be added in the order of time; at the same time, calls come before answers. */
+  /** Adds an event. Events must be added in time order. If the times are equal, calls come before answers. */
   addEvent(event: HistoryEvent): void {
     if (this.finding !== 'linearizable') return;
     if (event.type === 'call') {

@@ -215,7 +215,7 @@ export class LogProperties {
     );
   }
 
-  /** Whether enough members of the newest configuration run with their disks, so that both quorums are possible. */
+  /** Whether both quorums are possible: enough members of the newest configuration still use the disk it lists. */
   hasQuorums(): boolean {
     const { latest } = this.configurations;
     if (latest === null) return false;

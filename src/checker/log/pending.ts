@@ -40,8 +40,8 @@ export class ReportTimes {
   }
 
   /**
-   * Whether the node's process has ended, and no new process has started for the node. The last steps of the ended
-   * process may be unreported. They are unknown until the next process reads the disk.
+   * Whether the node's process has ended and has not been restarted. That process may not have reported its last steps.
+   * The checker learns of those steps only when the next process reads the disk.
    */
   hasExited(node: NodeId): boolean {
     return this.#gone.has(node);
@@ -56,8 +56,8 @@ export class ReportTimes {
   }
 
   /**
-   * Whether the node has reported all of its steps up to `before`. Always false if the clocks of the two records cannot
-   * be compared.
+   * Whether the node has reported every step that it took until the time of the record `before`. False if that time and
+   * the time of the node's latest report come from clocks that cannot be compared.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -106,9 +106,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Looks again for the acceptor's report of each promise that a leader counted. A missing report may still arrive. It
-   * becomes a violation once the acceptor has reported all its steps up to the time when the leader counted the
-   * promise, or once the trace has ended (`isOver`).
+   * For each promise that a leader counted, checks again whether the acceptor has reported making it. The report may
+   * just be late. It is a violation only if the acceptor has reported all its steps up to the time of the count, or if
+   * the trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -203,7 +203,7 @@ export class PendingQuorums {
     if (isCausal) this.#judgeQuorum(claim, true);
   }
 
-  /** Removes the checks of a slot whose value is chosen. */
+  /** Drops the slot's pending quorum check once its value is chosen. */
   recordChosenValue({ slot, chosen }: SlotHistory): void {
     if (this.#pending.size === 0) return;
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);

@@ -1,6 +1,6 @@
 /**
- * Checks the disk content of a replica at its start. All votes that the replica reported must still be there (A3). The
- * disk also shows votes whose records are lost.
+ * Checks a replica's disk at startup. Every vote that the replica reported must still be there (invariant A3 of "Paxos
+ * Made Moderately Complex"). The disk also reveals votes whose trace records are lost.
  */
 import { type Ballot, type Proposal, compareBallots, higherBallot } from '../../paxos/ballot.js';
 import type { Input, PersistRecord } from '../../paxos/effect.js';
@@ -13,7 +13,7 @@ import type { Acceptor, DurableState } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { type Candidate, recordValueText, type SlotHistory, valueTextOf } from './slots.js';
 
-/** The content of a disk. A checkpoint is read in the same way, since it replaces the whole content. */
+/** The content of a disk. Also used for a checkpoint, which replaces everything on the disk. */
 export type DiskContent = {
   promised: Ballot | null;
   /** The vote with the highest ballot in each slot. */
@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // This check is skipped for a node that was started by hand. Its boot record may not show the real disk, but a dump
-  // of the node's state from when the dashboard attached. A dump may omit persisted records.
+  // Skipped for a hand-started node. Its boot record may be a state dump, made when the dashboard attached, rather than
+  // the real disk content. A dump may omit persisted records.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The disk may lack the record of a promise, yet hold a vote with an equal or higher ballot. The acceptor then still
-  // keeps its promise. This is a violation all the same, since the acceptor had reported the record as written.
+  // A missing promise record is a violation, since the acceptor had reported it as written. That holds even if the
+  // acceptor still keeps its promise, because the disk has a vote with an equal or higher ballot.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;
@@ -204,7 +204,7 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
-    // The disk may lack the vote if it has the slot's decided value, or a snapshot that covers the slot. But a vote
+    // A missing vote is fine if the disk has the slot's decided value, or a snapshot that covers the slot. But a vote
     // with the same ballot and a different value (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;

@@ -73,7 +73,7 @@ export class SlotRunChecker {
   readonly #firstIncarnations = new Map<NodeId, number>();
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
-  /** Incarnations that were killed before any of their records was processed, by node. */
+  /** For each node, the incarnations that were killed before we processed any of their records. */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
   isByHand = false;
@@ -194,7 +194,7 @@ export class SlotRunChecker {
   }
 
   /**
-   * Whether this is the first incarnation that the dashboard has seen of a node started by hand. The node's `reporting`
+   * For a hand-started node: whether this is the first incarnation that the dashboard has seen. The node's `reporting`
    * record names that incarnation, but may arrive after the node's first reports. Until it arrives, any incarnation
    * counts as the first.
    */
@@ -202,7 +202,7 @@ export class SlotRunChecker {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
 
-  /** Handles a `reporting` record: a node that was started by hand was found. Its earlier incarnations are unknown. */
+  /** Handles a `reporting` record: the dashboard has found a hand-started node, whose earlier starts it missed. */
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
@@ -289,8 +289,8 @@ class ProgressChecker {
 // the time between records. A long pause between two records is capped, since the computer may have been asleep.
 
 /**
- * The longest time that a client may wait for an answer, in milliseconds at full pace. An election with all resends
- * takes only a small part of this time.
+ * The longest time that a client may wait for an answer; a slower pace setting stretches it. An election with all
+ * resends takes only a small part of this time.
  */
 const operationWaitMaxMs = 30_000;
 /** A gap between two records counts as at most this long. */
@@ -305,7 +305,7 @@ export class FaultFreeTime {
 
   constructor(
     preset: Pick<Preset, 'rules' | 'groups' | 'pace'>,
-    /** Returns whether the node is a client. A client that has ended is no fault. */
+    /** Tells clients from other nodes, since a client's exit does not count as a fault. */
     private readonly isClient: (node: NodeId) => boolean,
   ) {
     this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });

@@ -26,18 +26,18 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Without a quorum, the latest vote, or null if there is none. */
   lastVote: EvidenceRecord | null;
-  /** The length of `voters` just after `lastVote` was counted. The evidence names only these voters. */
+  /** The number of `voters` up to and including `lastVote`. The evidence leaves out those who voted later. */
   votesAtLastVote: number;
-  /** Whether the leader's own proposal was already checked. */
+  /** Whether the check of this proposal against the leader's phase 1 is done (or impossible). */
   isProposalJudged: boolean;
-  /** Whether it was already reported as a second chosen value. Votes are counted again whenever a slot is applied. */
+  /** Set once this value was reported as a second chosen value, so that a recount does not report it again. */
   isConflictReported?: true;
 };
 
 export type SlotHistory = {
   readonly slot: Slot;
   readonly candidates: Candidate[];
-  /** The first candidate that a quorum accepted. */
+  /** The first proposal that a quorum accepted. */
   chosen: Candidate | null;
   /** The first replica that reported the slot as applied, with the digest of the value. */
   firstAppliedBy: { readonly digest: number; readonly node: NodeId; readonly origin: EvidenceRecord } | null;
@@ -58,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * A slot may be applied before the records of its votes have arrived. Its history is then kept longer, until the log
- * has grown by this many more slots. Even the fastest log takes a few seconds to grow that much.
+ * A slot may be applied before the records of its votes arrive. We then keep its history for this many slots beyond
+ * `liveSlotsMax`. Even the fastest log takes a few seconds to grow that much.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -205,8 +205,8 @@ export class ChosenValues {
   }
 
   /**
-   * Returns the candidate of a ballot, and creates it if necessary. Returns null if the ballot already has another
-   * value, since votes for two different values must not be added up.
+   * Returns the ballot's proposal with its voters (a `Candidate`), and creates it if necessary. Returns null if the
+   * ballot already has another value, since votes for two different values must not be added up.
    */
   getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate | null {
     const known = candidateAt(history, ballot);
@@ -264,15 +264,13 @@ export class ChosenValues {
     return true;
   }
 
-  /**
-   * Counts the votes of all candidates again, since some may have arrived before the slot's configuration was known.
-   */
+  /** Recounts the votes for each proposal, since some may have arrived before the slot's configuration was known. */
   recheckCandidates(history: SlotHistory): void {
     for (const candidate of history.candidates)
       if (history.chosen !== candidate) this.markChosenIfQuorum(history, candidate);
   }
 
-  /** Counts all votes from this slot on again, after a configuration was reported late. */
+  /** Recounts the votes in slot `from` and all later slots, after a configuration was reported late. */
   recountVotesFromSlot(from: Slot): void {
     for (const history of this.slots.liveHistories()) {
       if (history.slot < from) continue;

@@ -265,8 +265,8 @@ function judgeHiddenVotes(
 }
 
 /**
- * Whether a promise may leave out this vote. An acceptor of a broadcast need not report votes in the promised ballot,
- * since the leader of this ballot knows its own proposals.
+ * Whether a promise may leave out this vote. In atomic broadcast, an acceptor need not list its votes in the ballot
+ * that it is promising, since that ballot's leader knows its own proposals.
  */
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
@@ -359,9 +359,8 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Records that a node knows of decisions whose votes the checker may not have seen yet. A message told the node that
- * all slots below `below` are decided, but the trace records of the node that counted the votes are lost. The
- * acceptors' own records of these votes may still arrive.
+ * Notes that a message told `receiver` that all slots under `below` are decided. The checker may not have seen the
+ * votes yet: the trace of the node that counted them is lost, and the acceptors' reports may still be on their way.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -1,7 +1,7 @@
 /**
- * Stores what the records show about each decree. Votes and promises are kept for the latest 512 decrees, so a
- * restarted acceptor's promises are checked only in these. Decided values are kept for the latest 100,000 decrees, so
- * agreement and integrity are checked throughout a long run.
+ * Stores what the records show about each decree.
+ * - Votes and promises are kept for the latest 512 decrees. A restart is not checked against older promises.
+ * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../violations.js';
@@ -111,7 +111,7 @@ export class DecreeHistories {
     return this.#live.values();
   }
 
-  /** Returns the decision of a decree whose history was dropped. Its value is in compact form. */
+  /** Returns the decision of a decree whose history was dropped. A long value is shortened by `compactValue`. */
   retiredDecision(decree: Decree): ValueWithEvidence<string> | null {
     return this.#retired.get(decree) ?? null;
   }
@@ -146,9 +146,9 @@ export function compactValue(value: string): string {
  */
 export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + ballot.node;
 
-// The two duties of an acceptor. Promise-monotone: it never lowers its promise, not even after a restart from the same
-// disk, and it never votes again after it has lost its disk. Accept-respects-promise: it accepts nothing below its
-// promise, and votes only for what it has accepted.
+// Checks two properties of an acceptor.
+// - Promise-monotone: it never lowers its promise, even across a restart. After losing its disk, it never votes again.
+// - Accept-respects-promise: it accepts nothing below its promise, and votes only for what it has accepted.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({

@@ -17,9 +17,7 @@ import {
 import type { Message } from '../../paxos/message.js';
 import { formatList, formatQuantity } from '../../views/words.js';
 
-/**
- * Checks the decision that a node knows. The node counted the votes, received the decision, or found it on its disk.
- */
+/** Checks a node's decision, whether the node counted the votes itself, was sent the result, or read it from disk. */
 export function judgeDecision(
   violations: Violations,
   history: DecreeHistory,
@@ -315,8 +313,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Reasons for an unknown verdict, by decree and value. A value gets an entry if no record shows its submission, but
-   * that record might just be lost.
+   * Reasons for an unknown verdict, by decree and value. A value gets an entry if we saw no client submit it, but the
+   * submission may be in a lost record.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

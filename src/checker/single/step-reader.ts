@@ -75,8 +75,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Compares the disk of a restarted node with the steps that the node reported before. Skips nodes that have lost
-   * their original disk.
+   * Checks that a restarted node's disk holds what the node had reported writing. Skips nodes whose disk was lost and
+   * replaced.
    */
   #boot(record: StepRecord, boot: BootInput): void {
     const { node, incarnation } = record;

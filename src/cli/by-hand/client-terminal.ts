@@ -276,6 +276,6 @@ function parseMessages(result: string): readonly string[] {
   try {
     return parseFields(result);
   } catch {
-    return []; // This answer does not come from a replica of this program. The messages are requested again later.
+    return []; // Not an answer from one of our replicas. A later poll asks for these chat messages again.
   }
 }

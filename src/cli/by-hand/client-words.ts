@@ -7,7 +7,7 @@ import { datagramRefusalWords } from '../../views/message-words.js';
 import { formatList } from '../../views/words.js';
 import type { StandaloneClient } from './standalone-client.js';
 
-/** Example: "the replicas at ports 10000, 10001 and 10002". On several hosts, the text contains their addresses. */
+/** Example: "the replicas at ports 10000, 10001 and 10002". With several hosts, each is listed as host:port. */
 export function replicaAddressesText({ replicas, hosts }: Pick<StandaloneClient, 'replicas' | 'hosts'>): string {
   if (hosts !== null)
     return `the replicas at ${formatList(replicas.map(({ port }, index) => `${hosts[index]}:${port}`))}`;

@@ -16,7 +16,7 @@ type DeploymentTool = 'ssh' | 'compose' | 'kubernetes';
 
 export type HostsOptions = { readonly print: DeploymentTool; readonly key?: string; readonly app: AppName };
 
-/** The data that the files for all deployment tools need. */
+/** The input from which each deployment tool's file is generated. */
 type Deployment = {
   readonly hosts: readonly string[];
   readonly ports: LoadedCluster['ports'];

@@ -339,8 +339,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
 }
 
 /**
- * Shortens the output after a restart. The replica then executes the client commands on its disk again, which would
- * print a line for each. This function replaces those lines with a summary.
+ * Shortens the output after a restart. A restarted replica re-executes the commands that it reads from disk, which
+ * would print a line for each. This function replaces those lines with a summary.
  */
 function summarizeRecovery(effects: readonly Effect[], lines: readonly string[]): string[] {
   const last = effects.findLast((effect) => effect.type === 'applied' || effect.type === 'snapshot');

@@ -35,7 +35,7 @@ export type ClientOptions = {
   readonly loss?: number | undefined;
 };
 
-/** A running client, for the terminal that shows it. */
+/** The interface through which the terminal UI uses a running client. */
 export type StandaloneClient = {
   readonly app: AppName;
   readonly replicas: readonly { readonly node: NodeId; readonly port: number }[];
@@ -156,8 +156,8 @@ export type AnsweredRequest = {
 export type ClientListener = {
   onAnswered(answer: AnsweredRequest): void;
   /**
-   * Called when a replica does not answer and the client asks another one. This is called once for each silent replica,
-   * until a replica answers.
+   * Called when a replica does not answer and the client tries another one. Repeated failovers from the same replica
+   * are left out until the client gets an answer.
    */
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */

@@ -108,7 +108,7 @@ function closingText(checks: readonly CourseCheck[]): string {
   return must ? 'every check has the expected result' : 'every check is OK';
 }
 
-/** Creates the JSON report. Values are quoted, since JSON cannot hold arbitrary bytes. */
+/** Creates the JSON report. Values go through `quoteBytes`, which escapes the bytes that JSON cannot hold. */
 function courseJsonReport(
   checks: readonly CourseCheck[],
   files: readonly ValueFile[],

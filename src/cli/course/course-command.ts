@@ -1,6 +1,6 @@
 /**
- * The commands `course`, which runs one role in this terminal, and `course-kit`, which copies this program's own
- * implementation of the course.
+ * Two commands for the university course's assignment. `course` runs one role, such as an acceptor, in this terminal.
+ * `course-kit` writes our own solution to a folder.
  */
 import type { Command } from 'commander';
 import { courseHelp } from './course-options.js';
@@ -48,7 +48,7 @@ export function addCourseCommands(
     });
 }
 
-/** Returns the options of the whole program that also apply to a role of the course, as arguments. */
+/** Returns the global options that `course` passes on to its node, as arguments: ['--seed', '7']. */
 function globalOptionArguments(program: Command): readonly string[] {
   const { logLevel, seed } = program.opts<RunOptions>();
   const level = program.getOptionValueSource('logLevel') === 'cli' ? ['--log-level', logLevel] : [];

@@ -1,7 +1,4 @@
-/**
- * paxos-tui course-kit FOLDER: writes this program's own implementation of the course. This implementation needs only
- * Node.
- */
+/** paxos-tui course-kit FOLDER: writes our own solution to the course's assignment. It needs only Node to run. */
 import { chmod, copyFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { exitCodes } from '../exit-codes.js';

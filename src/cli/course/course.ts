@@ -50,7 +50,7 @@ export type ValueFeed = {
   handleEffects(effects: readonly Effect[]): void;
 };
 
-/** Limits for undecided values and their bytes. Reading pauses when one of them is reached. */
+/** Reading pauses when the undecided values reach this count or this total size. */
 const undecidedValuesMax = 16_384;
 const undecidedBytesMax = 4 * 1024 * 1024;
 
@@ -202,8 +202,8 @@ const replyTimeoutMs = 10_000;
 
 /**
  * The replies that each request expects. A node resends these requests until it gets a reply, and warns its user if
- * none comes. Without the warning, the user might see no error at all. For example, a receiver with another version or
- * other multicast groups refuses the request, but says so only in its own terminal.
+ * none comes. That warning may be the only sign of trouble: a receiver with another version or other multicast groups
+ * refuses the request, but says so only in its own terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: 'no acceptor answers' },

@@ -1,4 +1,4 @@
-/** Writes the values of a course learner to standard output, or appends them to a file. */
+/** Writes a learner node's values to standard output, or appends them to a file. */
 import type { Writable } from 'node:stream';
 import type { Effect } from '../../paxos/effect.js';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { errorReason } from '../../schema/system-reason.js';
 export type LearnedValuesOutput = {
   /** Writes whole lines, at the latest at the end of this turn of the event loop. */
   write(bytes: Buffer): void;
-  /** Whether much output waits for a slow reader. If so, the node should not learn more values. */
+  /** Whether a slow reader has let the output pile up. If so, the node should not learn more values. */
   readonly needsDrain: boolean;
   /** Resolves when everything is written, or after a timeout if no program reads it. */
   close(): Promise<void>;

@@ -21,8 +21,8 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Replays the scenario of a broken version. Returns the text of the scenario with the answers to its commands, and the
- * trace.
+ * Replays the scenario that exposes a broken version of Paxos. Returns the trace, and the scenario's text with the
+ * result of each command filled in.
  */
 export async function replayBrokenVersion(
   name: BugName,

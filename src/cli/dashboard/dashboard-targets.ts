@@ -1,6 +1,6 @@
 /**
- * Opens an item that the user chooses in the dashboard: a cluster, a simulation, a recording, a playground or a broken
- * version.
+ * Opens what the user chooses in the dashboard: a cluster, a simulation, a recording, a playground, or a deliberately
+ * broken version of Paxos.
  */
 import { loadPreset } from '../../preset/load.js';
 import { openRecording } from '../../recording/open.js';

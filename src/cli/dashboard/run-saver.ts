@@ -221,8 +221,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a time of the run to a time in a preset. A preset counts milliseconds at full pace, from the moment when
-   * all nodes are ready.
+   * Converts a record's timestamp to a time in a preset. A preset counts from the moment when all nodes are ready, and
+   * without the slowdown of the pace setting.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

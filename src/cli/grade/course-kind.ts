@@ -90,8 +90,8 @@ const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-eac
  */
 const startupDelaysMs = [1_000, 10_000];
 /**
- * A test ends when no new value has been learned for this long. This is more generous than the course's harness, which
- * allows five seconds for the whole test, because many courses allow more time.
+ * A test ends when no new value has been learned for this long. The original course's test harness allows only five
+ * seconds for the whole test. We are more generous, because many other courses are.
  */
 const idleTimeoutMs = 10_000;
 

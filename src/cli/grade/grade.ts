@@ -243,8 +243,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * A failed attempt still counts if other software kept the machine busy for at most this long. Such a short delay does
- * not make a program suspect that a peer has failed.
+ * If other software kept the machine busy for at most this long, a failed attempt is still held against the submission.
+ * Such a short delay is not enough to make a node give up on a peer.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;
@@ -275,7 +275,7 @@ function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attem
 const loadSampleMs = 1_000;
 const idleWaitMaxMs = 30_000;
 
-/** Measures how busy other software keeps the machine. Call it only while this program runs no submission. */
+/** Measures the load that other software puts on the machine. Call it only while no submission is running. */
 async function measureOtherLoad(): Promise<BusyTime> {
   const load = new MachineLoad(readSystemProcessorTimes, () => performance.now());
   await delay(loadSampleMs);

@@ -12,7 +12,10 @@ export type SeenFaults = {
 /** Minimum number of faults that the suggested command should cause. */
 const faultsWanted = 4;
 
-/** Returns the notice, with the command line `words` and faults added. Returns no lines if the run had its faults. */
+/**
+ * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
+ * Returns no lines if a fault was injected, or if the user asked only for latency or loss and got it.
+ */
 export function harderTestLines(
   words: readonly string[],
   { nodes, timeLimitMs, rules, nemesis }: Pick<HostedRunPlan, 'nodes' | 'timeLimitMs' | 'rules' | 'nemesis'>,

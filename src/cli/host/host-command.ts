@@ -56,7 +56,7 @@ type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
 /** Options of the whole program that also apply to this command, so --help lists them. */
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
 
-/** Returns a general option as --help shows it here. This command has its own default log level: see `logLevelOf`. */
+/** Adapts a global option for `host --help`: --log-level has another default here (see `logLevelOf`). */
 const withOwnDefault = (option: Option): Option =>
   option.attributeName() === 'logLevel'
     ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')
@@ -65,13 +65,13 @@ const withOwnDefault = (option: Option): Option =>
 /** Options of Maelstrom that select what is logged. Here each of them selects a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };
 
-/** Options that only --bin or only --course takes. */
+/** Options that are valid only with --bin, and options that are valid only with --course. */
 const binOnlyOptions = [
   ...['bin', 'workload', 'nodeCount', 'nodes', 'concurrency', 'topology', 'availability', 'cwd'],
   ...['consistencyModels', 'keyCount', 'maxTxnLength', 'maxWritesPerKey'],
 ];
 const courseOnlyOptions = ['config', 'values', 'acceptors', 'settle', 'mayLeave'];
-/** Options that apply only to some workloads, with these workloads. A final * stands for any ending. */
+/** Maps each workload-specific option to the workloads that accept it. A final * is a wildcard. */
 const workloadsByOption: { readonly [name: string]: readonly string[] } = {
   topology: ['broadcast'],
   consistencyModels: ['txn-*'],

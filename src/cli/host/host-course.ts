@@ -1,4 +1,4 @@
-/** paxos-tui host --course: turns the options into the plan of a run of the course's programs. */
+/** paxos-tui host --course: turns the options into a `CoursePlan`, which says how to run a course submission. */
 import { randomBytes } from 'node:crypto';
 import { readCourseFolder } from '../../course/folder.js';
 import { type CoursePlan, harnessClusterPlan } from '../../course/plan.js';

@@ -1,4 +1,4 @@
-/** The command `node`, which runs a replica of paxos-tui for another harness. */
+/** The command `node`, which runs one of our built-in replicas under an external test tool such as Maelstrom. */
 import type { Command } from 'commander';
 import type { HostedNodeOptions } from './hosted-node.js';
 

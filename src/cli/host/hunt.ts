@@ -34,7 +34,7 @@ export type HuntCommandOptions = {
 /** Number of clients. Each sends one request at a time. */
 const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
-/** Shortening a schedule may take as long as the time limit of the search, but at least this long. */
+/** The time limit for shrinking a failing schedule is that of the search, or this minimum if it is longer. */
 const shorteningLimitMinS = 60;
 /** A search that finds nothing in fewer schedules than this says little. */
 const fewSchedules = 1_000;

@@ -1,4 +1,7 @@
-/** Opens scenarios, questions and lectures in the dashboard: in a playground, or as a recording with a guide. */
+/**
+ * Opens scenarios, questions and lectures in the dashboard: as a playground, where the user delivers each message, or
+ * as a recording with a step-by-step explanation (a guide).
+ */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createMachine } from '../../paxos/machine.js';
@@ -38,7 +41,7 @@ export async function openPlayground(scenario: string | null, installation: Inst
   return openRecords(source.trace, guide);
 }
 
-/** Opens a recording with a guide. A violation is expected here, so it is no reason to keep the recording. */
+/** Opens a recording with step-by-step explanations. A violation is expected here, so it triggers no auto-save. */
 const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetResult => ({
   ok: true,
   session: recordedSession(trace.at(-1)?.kind === 'end' ? trace : [...trace, endRecordOf(trace)]),
@@ -99,8 +102,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the run that answers a question, shortly before the decisive moment. A question is about one or more Paxos
- * rules, numbered from 1. `withoutRule` selects the rule that the nodes break; with 0 they follow all rules.
+ * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. The answer rests
+ * on one or more Paxos rules, numbered from 1. The nodes break rule `withoutRule`; with 0 they follow all rules.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,

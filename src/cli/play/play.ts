@@ -110,8 +110,8 @@ function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): 
 }
 
 /**
- * Writes a web page with the playground. A scenario of a log or a broadcast cannot be played, so its page shows the
- * run.
+ * Writes a web page with the interactive playground. The playground supports neither logs nor broadcasts, so for those
+ * scenarios the page shows a recording.
  */
 function writePlayPage(
   source: Extract<PlayScriptResult, { ok: true }>,

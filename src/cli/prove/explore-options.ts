@@ -21,7 +21,7 @@ export type ExploreOptions = {
   readonly slots?: number;
   readonly catchUp?: number;
   readonly only?: PropertyName;
-  /** Name of a broken version, as the user typed it. The name may be unknown. */
+  /** The name of a broken version of Paxos, as the user typed it. It is not validated yet. */
   readonly quirk?: string;
   readonly statesMax?: number;
   readonly cores?: number;
@@ -34,7 +34,7 @@ export type ExploreOptions = {
  */
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
-/** Converts the options to the subject of an exploration. If they are not valid, returns the reason as a sentence. */
+/** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
   options: ExploreOptions,
   quirks: readonly BugName[],

@@ -1,5 +1,5 @@
 /**
- * paxos-tui sim ./my-protocol.js: simulates a protocol of the user with one seed or many, and shrinks a run that
+ * paxos-tui sim ./my-protocol.js: simulates a user-written protocol with one seed or many, and shrinks a run that
  * violates a property.
  */
 import type { FaultRule } from '../../faults/settings.js';

@@ -20,7 +20,7 @@ type ShippedScenario = {
   readonly file: string;
 };
 
-/** Topics in the order of the list, which is the recommended order for learning. Other topics come last. */
+/** The topics in the order in which they are shown and best learned. Other topics come last. */
 const topics = [
   ...['basics', 'ballots', 'acceptors', 'proposers', 'learners', 'clients', 'crashes', 'network', 'faults', 'election'],
   ...['friends', 'playground', 'log', 'broadcast'],

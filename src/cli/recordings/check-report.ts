@@ -30,7 +30,7 @@ export type CheckReport = {
   readonly violationCount: number;
   readonly unknown: readonly string[];
   readonly properties: readonly PropertyFinding[];
-  /** The number of messages and the answer times in a run of hosted programs. Null for all other runs. */
+  /** Message counts and request latencies of the user's programs (`paxos-tui host`). Null for all other runs. */
   readonly cost: RunCost | null;
   /** Result of the replay. Null for hosted programs, whose steps cannot be repeated. */
   readonly core: ReplayFinding | null;
@@ -58,12 +58,12 @@ export type ReplayFinding = {
     readonly sequence: number;
     readonly atMs: number;
     readonly recorded: readonly string[];
-    /** The effects that the core of this program returns. Null if the core rejects the input as impossible. */
+    /** The effects that our Paxos code returns in the replay. Null if it rejects the input as impossible. */
     readonly now: readonly string[] | null;
   } | null;
 };
 
-/** Maximum number of decrees in the text, since the values of clients may be long. */
+/** The text report lists at most this many decrees, since each is shown with its value, which may be long. */
 const decreesShownMax = 8;
 
 /**
@@ -180,8 +180,8 @@ function closingText({ state, violationCount, properties, core }: CheckReport): 
 }
 
 /**
- * Formats a JUnit report with one test case for each property. An unknown property is reported as an error, so that it
- * does not pass.
+ * Formats a JUnit report with one test case for each property. A property whose verdict is unknown is reported as an
+ * error, so that it does not pass.
  */
 export function checkReportJunit(
   report: Pick<CheckReport, 'file' | 'properties' | 'unknown' | 'core'>,

@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked at once. A worker also sends this many records at once. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records to hold back after a series of stop requests. If more records follow, the run has evidently
- * continued, so the series was not the final shutdown. The held records are then printed.
+ * After a series of stop requests, records are held back until we know whether the series was the final shutdown. If
+ * more than this many follow, the run has evidently continued, and the held records are printed.
  */
 const heldRecordsMax = 20_000;
 /** If more bytes than this wait for a slow reader, reading the file pauses. */
@@ -65,7 +65,7 @@ async function printRecording(file: string, options: RunOptions): Promise<number
   return reportResult(watch, options);
 }
 
-/** Pauses while much output waits for a slow reader. */
+/** Pauses if a slow reader has let the output pile up. */
 async function waitForDrain(): Promise<void> {
   if (process.stdout.writableLength > unwrittenBytesMax) await once(process.stdout, 'drain');
 }
@@ -80,7 +80,7 @@ class TeardownDetector {
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the first stop request in the latest series. */
+  /** Sequence number of the request that began the latest series of stop requests. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -103,8 +103,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // The last series of stop requests was the shutdown, with two exceptions: the recording is cut short, or so many
-    // records followed the series that they were already released.
+    // We take the last stop requests to be the shutdown. That is not safe if the recording is cut short, or if more
+    // than `heldRecordsMax` records followed them (`#held` is then null).
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

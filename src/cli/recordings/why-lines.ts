@@ -1,5 +1,6 @@
 /**
- * Formats the text of `why`: certificates as paragraphs, two of them side by side, and violations with their evidence.
+ * Formats the output of `why`: a paragraph on why each value was chosen (side by side if there are several values),
+ * then the violations with their evidence.
  */
 import type { Certificate, DecreeProgress } from '../../checker/certificate/certificate.js';
 import { certificateLines, progressSentence, secondsText } from '../../checker/certificate/certificate-sentences.js';

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the certifier and the judge, but not to `#finalReason`. This is meant for the end record that we
-   * make up for a truncated recording: that record must not change the explanation of why nothing is decided.
+   * Like `fold`, but skips `#finalReason`. Used for the end record that we make up for a truncated recording, which
+   * must not change the explanation of why nothing is decided.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

@@ -42,7 +42,7 @@ export async function attachToUrl(url: string, options: RunOptions, installation
   return showSession(session, options, installation);
 }
 
-/** Prints a running cluster until it ends, then the verdict. Resolves to the exit code. */
+/** Prints a cluster's events until the cluster stops, then the verdict. Resolves to the exit code. */
 export async function followSession(
   session: Session,
   options: RunOptions,

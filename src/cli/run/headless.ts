@@ -1,6 +1,6 @@
 /**
- * Runs a live cluster without a dashboard. Prints the log and a verdict, or the trace, and ends when the expectation
- * holds or fails.
+ * Runs a live cluster without a dashboard. Prints the log and a verdict, or the trace. Ends when the outcome that the
+ * preset expects, such as a decision, is reached or missed.
  */
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
 import { type PaceName, paces } from '../../faults/pace.js';

@@ -1,4 +1,4 @@
-/** Finds presets whose clients send no requests. A headless run of such a preset would never reach its expectation. */
+/** Detects presets whose clients send no requests. A headless run of one would wait in vain for a decision. */
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { AppName } from '../../paxos/app.js';
 import type { Preset } from '../../schema/preset.js';

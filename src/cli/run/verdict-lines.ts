@@ -14,7 +14,7 @@ export function exitCodeOf(verdict: Verdict, { expectation }: RunResult): number
   return verdict.state === 'unknown' ? exitCodes.verdictUnknown : exitCodes.success;
 }
 
-/** Prints the state of the expectation as soon as it is settled. `printResult` prints this state again at the end. */
+/** Prints whether the expected outcome was reached, as soon as that is known. `printResult` repeats it at the end. */
 export function printExpectation({ expectation }: RunResult): void {
   process.stdout.write(`${printable(expectationText(expectation))}\n`);
 }
@@ -40,8 +40,8 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),
-      // After a violation, only the text of the expectation is printed. To say that the expectation held would be
-      // misleading.
+      // After a violation, it would be misleading to say that the expectation held. So we print only its description of
+      // what happened.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
         : expectationText(result.expectation),

@@ -20,8 +20,8 @@ import type { RunOptions } from '../run-options.js';
 export type SessionWatch = {
   verdict(): Verdict;
   /**
-   * Returns the result so far. `elapsedMs` is the time since all nodes were ready. If it is null, the time of the
-   * latest record is used. If the run has ended, returns the result from just before the supervisor stopped the nodes.
+   * Returns the result so far. After the run has ended, returns the result from just before the shutdown.
+   * `elapsedMs` is the time since all nodes were ready; pass null to use the time of the latest record.
    */
   result(elapsedMs: number | null): RunResult;
   /** Prints the records that still wait for earlier ones. */
@@ -40,7 +40,7 @@ export type RunResult = {
   readonly expectation: ExpectationResult;
   /** The reason why nothing is decided, or null. */
   readonly stuck: string | null;
-  /** The checks of the multicast course. Absent for other protocols than atomic broadcast. */
+  /** The university course's checks of the learners' output. Present only for atomic broadcast. */
   readonly checks?: readonly LearnerOutputCheck[];
 };
 
@@ -96,8 +96,8 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may have been cut off during the shutdown. So if the expectation held before the supervisor
-      // stopped the first node, that result counts, unless the expectation failed later for a reason other than time.
+      // The recording may have been cut off in the middle of the shutdown. So we prefer the result from before the
+      // shutdown, if the expectation held then. A later failure overrides that, unless it is only a timeout.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -111,9 +111,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // The result should describe the cluster before its shutdown, so `beforeEnd` saves the result from that moment.
-        // A shutdown is recognised as a series of stops: the supervisor stops all nodes one after another, and writes
-        // no other record in between. Only the latest series counts.
+        // `beforeEnd` saves the result from just before the shutdown, since that is the result to report. In the trace,
+        // a shutdown is a series of `ending` records with no other supervisor record in between. A user can cause such
+        // a series too, so only the latest one counts.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -133,14 +133,14 @@ export function watchSession(
 }
 
 /**
- * Chooses which result to keep during a series of node stops. `before` was taken before an earlier stop, and `now`
- * before the current one. Usually `before` is kept. But the earlier stop may have come from a user, just before the
- * shutdown began. So `now` is kept if the expectation holds in `now` but not in `before`.
+ * Chooses between the result saved at an earlier node stop (`before`) and the result at this stop (`now`).
+ * The first stop is usually the start of the shutdown, so `before` wins. But a user may have stopped a node just ahead
+ * of the shutdown, and the cluster may have reached the expected outcome in between. In that case `now` wins.
  */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 
-/** Whether a node is being stopped, or exited for that reason. */
+/** Whether the record says that a node was asked to stop, or has exited on request. */
 const isRequestedExit = (record: TraceRecord): record is ProcessRecord =>
   record.kind === 'process' &&
   (record.event.type === 'ending' ||
