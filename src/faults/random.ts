@@ -58,7 +58,7 @@ export class Sfc32 implements Random {
   }
 }
 
-/** Returns the MurmurHash3 of the low 32 bits of each number, as an unsigned 32-bit integer. */
+/** Hashes all the numbers together (MurmurHash3 of their low 32 bits). Returns an unsigned 32-bit integer. */
 export function hashNumbers(...numbers: number[]): number {
   let hash = 0;
   for (const number of numbers) hash = murmurMix(hash, number);

@@ -17,7 +17,7 @@ export type BurstLoss = {
 export type RuleMessageType = PaxosMessageType | HostedMessageType;
 export type HostedMessageType = `json:${string}`;
 
-/** A rule for messages from `from` to `to` of the given `types`. Null matches all nodes or types. */
+/** A fault rule. It matches messages by sender, receiver and type. A null field matches anything. */
 export type FaultRule = {
   readonly from: NodeId | null;
   readonly to: NodeId | null;

@@ -1,4 +1,4 @@
-/** The load of all clients together. They send requests at random times and, after the faults, the final reads. */
+/** Drives all clients: they send requests at random times, and read the final state once the faults have ended. */
 import type { Random } from '../faults/random.js';
 import type { MessageBody } from '../paxos/hosted.js';
 import { formatList } from '../views/words.js';
@@ -113,7 +113,7 @@ export class ClientLoad {
 
   /**
    * Waits until the nodes answer again. Nodes that were killed or cut off may need a while. Returns the nodes that
-   * fulfil requests.
+   * answer without an error.
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
@@ -148,8 +148,8 @@ export class ClientLoad {
   }
 
   /**
-   * Repeats the final read on all nodes. Stops when they all give the same answer twice in a row, or when the answers
-   * have not changed for a while.
+   * Repeats the final read on all nodes until they agree and give the same answer twice in a row. Gives up if the nodes
+   * still disagree and their answers have not changed for a while.
    */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;

@@ -59,9 +59,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * Detects a program that is always one request behind. This is the id of the last request that timed out. If the
-   * answer to it arrives while the next request is pending, the program is behind. The id is 0 if the program sent or
-   * received other messages before the timeout, since the test then proves nothing.
+   * The id of the last request that timed out. If its answer arrives while the next request is pending, the program is
+   * one request behind. The id is 0 if the program had other traffic before the timeout; see `#handleTimeout`.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -154,7 +153,7 @@ export class HostedClient {
     const asked = this.#pending;
     if (asked === null) return;
     // Some programs print an answer only when their next message arrives, so they are always one request behind. We can
-    // detect this only if the program has sent and received nothing but this request since we sent it.
+    // detect this only if the request was the program's only traffic, in or out, until the timeout.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -33,7 +33,7 @@ export type HostedCluster = Session & {
 
 type HostedClusterOptions<Node extends ProgramNode> = {
   readonly preset: Preset;
-  /** Warnings about the programs that were found before they started. */
+  /** Warnings from checking the programs before they were started. */
   readonly remarks: readonly string[];
   readonly run: HostedRun;
   readonly network: Pick<HostedNetwork, 'faultSettings' | 'setFaults' | 'release'>;

@@ -121,7 +121,7 @@ export class HostedRun {
     return this.#run.nowMs();
   }
 
-  /** Returns the time of a clock that slows down while other software takes the processors from the programs. */
+  /** Returns the time on a clock that slows down while the programs have to compete with other software for the CPU. */
   loadAdjustedTimeMs(): number {
     return this.#load.loadAdjustedTimeMs();
   }

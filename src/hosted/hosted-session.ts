@@ -1,6 +1,6 @@
 /**
- * A run of hosted programs that exchange JSON messages by standard input and output, one on each line (`host --bin`).
- * It delivers each message to the node, client or service that it names, and warns of common mistakes in such programs.
+ * Runs hosted programs that exchange JSON lines over standard input and output (`host --bin`). The session delivers
+ * each message to the addressed node, client or service, and warns of common mistakes in the programs.
  *
  * Its parts: the processes (hosted-programs.ts), the network between them (network.ts), the clients and their requests
  * (clients.ts, client-load.ts, workloads.ts), services for the programs (services.ts), injected faults (nemesis.ts),

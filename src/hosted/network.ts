@@ -2,9 +2,8 @@
  * The simulated network between hosted programs. It decides at random whether each copy of a message is lost or
  * delayed, by the same rules as between the nodes of a simulation. The random numbers come from the seed.
  *
- * Faults of the whole network spare messages from and to clients. Such a message is lost or delayed only if a fault
- * names its sender or its receiver. So without such a fault, only the programs are responsible for what clients
- * observe.
+ * Network-wide faults do not affect messages from or to clients. A client message is lost or delayed only if a fault
+ * names its sender or its receiver. Otherwise, the programs alone are responsible for what clients observe.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../faults/fate.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../faults/held-messages.js';
@@ -73,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Loss bursts are not applied to client messages. The reason is that `bursts` refers to rules by their index in
-    // `faultSettings`. Client messages use the shorter list in `#clientFaults`, where those indexes would be wrong.
+    // Client messages get no loss bursts: `bursts` refers to rules by their index in the full list of rules, but client
+    // messages use a shorter list (`#clientFaults`).
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

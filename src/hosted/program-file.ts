@@ -33,8 +33,8 @@ const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuot
 
 type ScriptFirstLine = {
   /**
-   * The interpreter, followed by its argument if there is one. Everything after the interpreter is a single argument,
-   * since operating systems also read the line like this.
+   * The interpreter from the `#!` line, and its argument if there is one. As in operating systems, everything after the
+   * interpreter is a single argument.
    */
   readonly interpreterCommand: readonly string[];
   readonly hasWindowsLineEnd: boolean;

@@ -40,11 +40,11 @@ const lineBytesMax = lineMebibytesMax * 2 ** 20;
 export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB, which is dropped`;
 /** Maximum number of input bytes that wait while the program does not read. Further lines are dropped. */
 const unreadInputBytesMax = 64 * 2 ** 20;
-/** Time limit for reading the remaining output of a program that has exited. */
+/** How long we keep reading a program's output after it has exited. */
 const outputDrainMs = 500;
 /** Time between SIGTERM and SIGKILL. */
 const stopGraceMs = 1_000;
-/** Time that child processes have to exit after the program itself. */
+/** How long we wait for child processes to exit after the program itself has exited. */
 const childExitGraceMs = 300;
 /**
  * Maximum number of attempts to kill a process. If the process still runs after them, the system probably cannot end
@@ -101,7 +101,7 @@ export class Program {
     const child = startProcess(options, { [flushVariable]: undefined, ...options.environment, [name]: value });
     this.#child = child;
     this.pid = child.pid ?? 0;
-    child.stdin.on('error', () => {}); // The program has exited, which `exited` reports.
+    child.stdin.on('error', () => {}); // Ignored: the program has exited, and `exited` reports that.
     // The last line of a program that was stopped or killed may be cut off.
     const isLastLineWhole = (): boolean => this.requestedEnd === null;
     const { encoding = 'utf8', onLineTooLong, onOutput } = options;
@@ -125,10 +125,7 @@ export class Program {
     return true;
   }
 
-  /**
-   * Writes all lines of a turn with one system call, since a system call takes longer than all other work for a
-   * message.
-   */
+  /** Writes all lines of one event loop turn at once, since a system call is the costliest part of a message. */
   #send(): void {
     const lines = this.#unsent;
     this.#unsent = '';
@@ -182,8 +179,8 @@ export class Program {
   }
 
   /**
-   * Returns the processor time in ticks that the program and its children used or waited for. The result is null if the
-   * system does not report it.
+   * Returns how long the program and its children have used or waited for the CPU, in ticks of 10 ms. Returns null if
+   * the system does not report this.
    */
   processorTicks(): number | null {
     const times = processTreeOf(this.pid).map((pid) => processorTicks(pid));

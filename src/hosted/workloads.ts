@@ -178,7 +178,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** A key is replaced after `writesPerKeyMax` writes. The final read also covers this many older keys. */
+/** The final read also covers this many retired keys. A key is retired after `writesPerKeyMax` writes. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

@@ -2,18 +2,20 @@
  * Authenticates datagrams between hosts with the Poly1305 tag of ChaCha20-Poly1305 (RFC 8439). The content is not
  * encrypted.
  *
- * An authenticated datagram has these fields: 'PS' (2 bytes), the version (1), the tag (16), the sender's start id
- * (16), the datagram's number (6), the receiver's start id (16), the index of this part (1), the number of parts (1),
- * and the content. The tag covers everything after it.
+ * Each process picks 16 random bytes when it starts: its incarnation id. An authenticated datagram has these fields:
+ * 'PS' (2 bytes), the version (1), the tag (16), the sender's incarnation id (16), the datagram's number (6), the
+ * receiver's incarnation id (16), the index of this part (1), the number of parts (1), and the content. The tag covers
+ * everything after it.
  *
- * - A key and nonce must never be used twice: ChaCha20 derives the Poly1305 key from them, and two datagrams tagged
- *   with one Poly1305 key reveal it. So each process creates a start id of 16 random bytes when it starts. Its own key
- *   is the HMAC of this id under the cluster's key. The nonce is the datagram's number, which only increases: a resent
- *   message is a new datagram. The number has 6 bytes, which last for years. After the last number, sending throws.
+ * - A key and nonce must never be used twice: ChaCha20 derives the Poly1305 key from them, and two tags made with the
+ *   same Poly1305 key reveal that key. So each process has its own ChaCha20 key: the HMAC of its incarnation id under
+ *   the cluster's key. The nonce is the datagram's number, which only increases: a resent message is a new datagram. It
+ *   takes years to use up all 6-byte numbers; after that, sending throws.
  * - The tag is not truncated. The chance of guessing the tag of a 64 KB datagram is below 2^-90.
- * - To ask for the receiver's start id, a process sends 16 zero bytes in that field, and 0 as the number of parts.
- * - A receiver accepts each datagram number only once per sender start id, so replayed datagrams have no effect.
- * - A receiver remembers a start id only after a correct tag, so that strangers cannot fill its memory.
+ * - To ask for the receiver's incarnation id, a process sends 16 zero bytes in that field, and 0 as the number of
+ *   parts.
+ * - A receiver accepts each datagram number only once per sender incarnation id, so replayed datagrams have no effect.
+ * - A receiver remembers an incarnation id only after a correct tag, so that strangers cannot fill its memory.
  */
 import { createCipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -29,22 +31,18 @@ const recipientOffset = sequenceNumberOffset + sequenceNumberBytes;
 const partIndexOffset = recipientOffset + incarnationIdBytes;
 export const headerBytes = partIndexOffset + 2;
 
-/**
- * Senders are looked up by this many leading bytes of their start id, the random id that each process picks when it
- * starts. Two start ids hardly ever share these bytes.
- */
+/** Length of the incarnation id prefix by which senders are looked up. Two ids hardly ever share a prefix. */
 const incarnationPrefixBytes = 6;
 
-/** A placeholder for a start id that is not known yet. */
+/** A placeholder for an incarnation id that is not known yet. */
 export const unknownIncarnationId = Buffer.alloc(incarnationIdBytes);
 /** The answer to a datagram of another protocol version. No node replies to this answer. */
 export const versionHeader = Buffer.from([...magic, protocolVersion]);
 
 const rememberedSendersMax = 2_048;
 /**
- * Number of sequence numbers that a receiver remembers for each sender, to detect replays. A late datagram may be
- * mistaken for a replay if a datagram whose number is higher by at least this much has overtaken it. In practice,
- * datagrams do not overtake each other that far.
+ * Number of sequence numbers that a receiver remembers for each sender, to detect replays. A datagram that arrives this
+ * many numbers late may be mistaken for a replay. In practice, datagrams are not reordered that much.
  */
 const replayWindow = 512;
 /** The nonce. Its first bytes are always zero. */
@@ -67,15 +65,15 @@ type SenderState = {
 
 type VerifiedDatagram = {
   /**
-   * The sender's start id. Start ids can be compared with `===`: while we remember a sender, all its datagrams get the
+   * The sender's incarnation id. Ids can be compared with `===`: while we remember a sender, all its datagrams get the
    * same Buffer object here.
    */
   readonly incarnationId: Buffer;
   /**
-   * Each datagram names the start id of its intended receiver. This field says which start of our process that is:
-   * - 'this': the current start.
-   * - 'earlier': an earlier start, so the datagram was meant for this node before a restart.
-   * - 'nobody': none, since the sender did not know our start id.
+   * Which incarnation of this node the datagram is addressed to:
+   * - 'this': the running process.
+   * - 'earlier': a process from before a restart.
+   * - 'nobody': the sender did not know our incarnation id.
    */
   readonly recipientIncarnation: 'this' | 'nobody' | 'earlier';
   readonly sequenceNumber: number;
@@ -92,7 +90,7 @@ type OutgoingDatagramPart = {
 };
 
 type MessageAuthentication = {
-  /** The id of this start of the process. */
+  /** The random id that this process picked when it started. */
   readonly incarnationId: Buffer;
   /** Authenticates a datagram. Returns it in pieces, which must be sent one after the other as a single datagram. */
   authenticate(said: OutgoingDatagramPart): readonly Uint8Array[];
@@ -105,7 +103,7 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
   const keyOf = (whose: Uint8Array): Uint8Array =>
     createHmac('sha256', clusterKey).update(`datagrams ${protocolVersion} of paxos-tui`).update(whose).digest();
   const ownKey = keyOf(incarnationId);
-  /** The senders, by the first bytes of their start ids. */
+  /** The senders, by the first bytes of their incarnation ids. */
   const others = new Map<number, SenderState>();
   const remember = (name: number, whose: Buffer, key: Uint8Array): SenderState => {
     if (others.size >= rememberedSendersMax) {
@@ -165,7 +163,7 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
   };
 }
 
-/** Compares a start id in a datagram. Start ids are not secret, so the comparison need not take constant time. */
+/** Whether this incarnation id is at offset `at`. Ids are not secret, so no constant-time comparison is needed. */
 function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   for (let index = 0; index < incarnationIdBytes; index++) if (bytes[at + index] !== start[index]) return false;
   return true;
@@ -178,8 +176,8 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Checks whether the datagram is just a request for our start id. If so, returns the sender's start id; otherwise null.
- * Does not check the authentication tag, so that even a node with the wrong key gets an answer.
+ * Checks whether the datagram is just a request for our incarnation id. If so, returns the sender's incarnation id;
+ * otherwise null. Does not check the authentication tag, so that even a node with the wrong key gets an answer.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =

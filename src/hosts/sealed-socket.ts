@@ -5,9 +5,9 @@
  * wrong tag is refused before anything else is read. Datagrams that leave this host are split to fit into an Ethernet
  * frame.
  *
- * Each process picks a random start id (`incarnationId`) when it starts. A datagram names its receiver's start id, so
- * captured datagrams cannot be replayed after a restart. A node that does not know the receiver's start id asks for it
- * first, and queues its datagrams until the answer arrives.
+ * Each process picks a random incarnation id when it starts. A datagram names its receiver's incarnation id, so
+ * captured datagrams cannot be replayed after a restart. A node that does not know the receiver's incarnation id asks
+ * for it first, and queues its datagrams until the answer arrives.
  */
 import type { Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -54,8 +54,8 @@ export type SealedSocketOptions = {
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice. If the receiver's start id is unknown, the notice is dropped. This does no harm, since the sender
-   * repeats its notices.
+   * Sends a notice, or drops it if the receiver's incarnation id is unknown. Dropping does no harm, since callers
+   * repeat their notices.
    */
   notify(bytes: Uint8Array, place: number): void;
   /** Returns the indexes of senders that are not replicas. */
@@ -67,8 +67,8 @@ const payloadBytesOf = (datagramBytes: number): number => datagramBytes - header
 const noticePartCount = 255;
 
 /**
- * Each peer has two bounded queues. Outgoing datagrams wait until we know the peer's start id. Incoming split datagrams
- * wait for their missing parts. If a queue is full, its oldest datagram is dropped.
+ * Each peer has two bounded queues. Outgoing datagrams wait until we know the peer's incarnation id. Incoming split
+ * datagrams wait for their missing parts. If a queue is full, its oldest datagram is dropped.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -85,7 +85,7 @@ type PartialDatagram = { readonly parts: (Buffer | undefined)[]; missingPartCoun
 type Peer = {
   address: string | null;
   port: number;
-  /** The start id of the peer; null until it is known. */
+  /** The incarnation id of the peer; null until it is known. */
   incarnationId: Buffer | null;
   waitingDatagrams: Uint8Array[];
   readonly partialDatagrams: Map<number, PartialDatagram>;
@@ -97,7 +97,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  /** When `peers` is full, its entries are reused round-robin, counted by `turn`. `received` counts datagrams. */
+  /** `turn` picks the entry to reuse, round-robin, when `peers` is full. `received` counts datagrams. */
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -158,8 +158,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     socket.send(datagram, peer.port, peer.address);
   };
   /**
-   * Sends a datagram without content, which tells the peer this node's start id. If the peer's start id is unknown, the
-   * datagram also asks for it.
+   * Sends a datagram without content, which tells the peer this node's incarnation id. If the peer's incarnation id is
+   * unknown, the datagram also asks for it.
    */
   const greet = (peer: Peer): void => post(peer, 0, 0, new Uint8Array());
   const send = (bytes: Uint8Array, peer: Peer): void => {
@@ -190,8 +190,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different key. If it asks for our start id, we answer anyway. Our answer fails its key check,
-      // so the sender can warn its user too. Answering is safe for two reasons:
+      // The sender uses a different key. If it asks for our incarnation id, we answer anyway. Our answer fails its key
+      // check, so the sender can warn its user too. Answering is safe for two reasons:
       // - The answer is no longer than the request, so it cannot amplify an attack.
       // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
@@ -202,8 +202,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The sender does not know our current start id, so we send it. If the datagram names a start id from before our
-      // restart, we also report the datagram as refused.
+      // The sender does not know our current incarnation id, so we send it. If the datagram names an incarnation id
+      // from before our restart, we also report the datagram as refused.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;
@@ -285,8 +285,8 @@ function joinParts(
 }
 
 /**
- * Binds to the address in the file. If this host does not have that address, as behind a forwarded port, it binds to
- * all addresses.
+ * Binds to the address in the file. Falls back to all addresses if this host does not have that address, for example
+ * because it is behind port forwarding.
  */
 async function bindHostPort({ host, port }: HostPort): Promise<Socket> {
   const named = host === '0.0.0.0' ? null : await lookup(host, 4).catch(() => null);

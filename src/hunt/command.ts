@@ -1,6 +1,6 @@
 /**
- * The schedule of a hunt: a sequence of commands, such as "deliver" or "kill", for a cluster of hosted programs. A
- * failing schedule is saved as text in the style of a scenario, with the programs' reactions below each command.
+ * The bug hunt tests a user's programs by playing schedules: sequences of commands such as "deliver" or "kill". A
+ * failing schedule is saved as text, like a scenario file, with the programs' reactions below each command.
  */
 import type { MessageBody } from '../paxos/hosted.js';
 
@@ -12,7 +12,7 @@ export type HuntCommand =
   | { readonly type: 'kill' | 'restart'; readonly node: string }
   /** Waits until a program sends a message on its own, for example on a timer. */
   | { readonly type: 'wait' }
-  /** Ends all faults: every node runs, every message arrives, and then each node is read. */
+  /** Ends all faults: every node runs and every message arrives. Then a client reads from each node. */
   | { readonly type: 'read-all' };
 
 export type PlayedCommand = { readonly command: HuntCommand; readonly answer: readonly string[] };

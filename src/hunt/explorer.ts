@@ -17,9 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Keeps the search deterministic although this many schedules may run in parallel. A schedule builds only on schedules
- * whose numbers are lower by at least this much: schedule 20 may build on schedules 0 to 4. So it does not matter which
- * of the parallel schedules finishes first, and a seed gives the same search on every machine.
+ * A schedule builds only on schedules that are at least this many numbers earlier: schedule 20 may build on schedules 0
+ * to 4. So this many can run in parallel, and it does not matter which finishes first: a seed gives the same search on
+ * every machine.
  */
 export const scheduleDistance = 16;
 
@@ -61,8 +61,8 @@ export class Explorer {
   }
 
   /**
-   * Learns from a played schedule. If a node showed a new behaviour, the schedule is cut after its last new behaviour
-   * and saved. Later schedules may begin with the saved commands.
+   * Learns from a finished schedule. If it revealed new behaviours, saves its commands up to the last one that revealed
+   * something new. Later schedules may begin with the saved commands.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

@@ -43,8 +43,8 @@ export type Habits = {
 /** Time without output after which a program counts as permanently silent. */
 const patienceMs = 5_000;
 /**
- * Shortens the wait for programs with timers. The hunt waits at most this many times as long as the longest pause that
- * it has measured (`longestPauseMs`), and never longer than `patienceMs`.
+ * Shortens the wait for programs with timers. If the longest measured wait for a timer's message was 100 ms
+ * (`longestPauseMs`), we wait at most 4 * 100 ms from then on, and never longer than `patienceMs`.
  */
 const patiencePauses = 4;
 /**
@@ -69,7 +69,7 @@ export class Hunt {
   #isReusable = false;
   #isClosed = false;
 
-  /** Creates the folder for the programs. Throws an error of one sentence if that is impossible. */
+  /** Creates the folder for the programs. If that fails, throws an error with a one-sentence message. */
   constructor({ plan, guardPath, programVersion, faults }: HuntOptions) {
     const run = new RecordedRun(guardPath, this.#teardown, 'hosted programs may keep running');
     const environmentMarker = `PAXOS_TUI_HOSTED=${run.tokens.viewToken.slice(0, 16)}`;
@@ -93,12 +93,11 @@ export class Hunt {
   }
 
   /**
-   * Tests whether processes can be reused from one schedule to the next. Plays a fault-free schedule twice, each time
-   * on new processes. Then sends another `init` to the used processes, and plays the schedule a third time. If the
-   * programs react identically each time, `init` presumably makes them forget everything. The search then starts new
-   * processes only after a kill.
+   * Tests whether processes can be reused from one schedule to the next. Plays a fault-free schedule three times: twice
+   * on new processes, then on the used processes after sending them another `init`. If the programs react identically
+   * each time, `init` presumably resets them, and later schedules start new processes only after a kill.
    *
-   * This is a guess, so a failure counts only if new processes repeat it.
+   * This is a guess, so a failing schedule is reported only if it also fails on new processes.
    */
   async watchHabits(): Promise<Habits | { readonly startProblem: string }> {
     let fulfilledRequests = 0;
@@ -215,7 +214,7 @@ export class Hunt {
       onReplay();
       return isFailing ? commandsOf(best) : null;
     };
-    // Kills are removed first, since restarting a program takes longer than all other commands together.
+    // Tries to drop the kills first, since restarting a program takes longer than all other commands together.
     const kills = commandsOf(first).filter(({ type }) => type === 'kill');
     if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
     for (const kill of kills)
@@ -226,7 +225,7 @@ export class Hunt {
   }
 
   #keepIfShortest(failed: FailedSchedule): void {
-    // Closing the hunt kills the programs. That is not their failure.
+    // `close` kills the programs, so a failure after that is not their fault.
     if (!this.#isClosed && failed.played.length < (this.shortest?.played.length ?? Number.POSITIVE_INFINITY))
       this.shortest = failed;
   }
@@ -251,7 +250,7 @@ export class Hunt {
     return again;
   }
 
-  /** Calls `use` with a cluster. `isFresh` requires new processes. */
+  /** Calls `use` with a cluster. If `isFresh` is set, the cluster has new processes rather than reused ones. */
   async #withCluster<Result>(
     isFresh: boolean,
     use: (cluster: HuntedCluster) => Promise<Result>,

@@ -30,12 +30,12 @@ export type HuntedProgram = {
   readonly plan: HostedRunPlan;
   readonly guard: OrphanGuard;
   readonly programVersion: string;
-  /** The folder of the hunt. Each node of each cluster has a subfolder. */
+  /** The working folder, with a subfolder for each node of each cluster. */
   readonly folder: string;
   readonly environmentMarker: string;
-  /** Timeout when all programs are idle, and the hunt waits for one to send a message, for example on a timer. */
+  /** How long to wait for a message, for example from a timer, once all programs are idle. */
   patienceMs: number;
-  /** The longest such wait that ended with a message. 0 if no program has sent a message on its own yet. */
+  /** The longest time that idle programs took to send a message. 0 if none has sent one on its own yet. */
   longestPauseMs: number;
 };
 
@@ -90,12 +90,12 @@ export class HuntedCluster {
   readonly #participants: ReadonlyMap<string, NetworkParticipant>;
   #services: ReadonlyMap<string, Service> = new Map();
   #judge = createJudge(false);
-  /** Events since the last command: messages that were sent, and sentences about other events. */
+  /** What happened since the last command: the messages that were sent, and a description of each other event. */
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * The schedule may name a message that no program has sent yet, and the run then waits for it. This is the total time
-   * of those waits. The total is limited, since programs with heartbeats never go quiet, and the wait would never end.
+   * Total time spent waiting for messages that the schedule names but that no program has sent yet. Without a limit on
+   * this total, we could wait forever, since programs with heartbeats never go quiet.
    */
   #searchedMs = 0;
   #isClosed = false;
@@ -245,7 +245,7 @@ export class HuntedCluster {
     return null;
   }
 
-  /** Starts the process of a node. Resolves with the reason of its exit. */
+  /** Starts the process of a node. Resolves with the reason for its exit. */
   #launch(node: HuntedNode): Promise<string> {
     const { plan, guard, environmentMarker } = this.#program;
     const program = new Program({
@@ -520,7 +520,7 @@ function createMessage(
   return { from, to, words, type, line: `{"src":"${src}","dest":"${to}","body":${text}}\n`, body, text, key };
 }
 
-/** Joins messages with the same words to several nodes into one line, such as "n0 -> n1, n2 prepare ballot 3". */
+/** Formats a message that went to several nodes as one line, such as "n0 -> n1, n2 prepare ballot 3". */
 function groupReceivers(happened: readonly (InFlight | string)[]): readonly string[] {
   const lines = new Map<string, string[]>();
   for (const each of happened) {

@@ -43,8 +43,8 @@ const timedScheduleMsMax = 5_000;
 
 /**
  * Plays a random schedule. `isTimed` means that the programs have timers: they sometimes send messages without any
- * input, so waiting may help. The schedule is cut short once `isOver` returns true, since one with many kills can take
- * longer than the whole search may.
+ * input, so waiting may help. The schedule is cut short once `isOver` returns true, since a schedule with many kills
+ * could exceed the time limit of the whole search.
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
@@ -94,7 +94,8 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // Most consensus bugs show up with just two requests. Additional requests would hide these bugs.
+  // At least half of the schedules have just two requests: most consensus bugs need no more, and further requests would
+  // hide them.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests come at about the same time. Later ones follow each other after random gaps.
@@ -104,7 +105,7 @@ export async function playRandomSchedule(
   // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
-  /** If true, a node is not killed while a client waits for its answer. Otherwise few clients would get an answer. */
+  /** If true, nodes with a pending request are not killed. If they always were, few clients would get an answer. */
   const sparesBusyNodes = !isLucky(4);
   /**
    * May kill a node right after it has sent something. This exposes a node that forgets what it has just promised or

@@ -1,29 +1,30 @@
 /**
- * Detects when a program has processed the message that it received.
+ * Detects when a program is silent, meaning that it has finished processing the message that it received.
  *
  * On Linux the state of the program's threads shows this. When paxos-tui writes to a program's standard input, the
  * thread that reads this input wakes up before the write returns. So once all threads of the program and of its
  * children sleep, the message is processed and the answers are printed, unless the program waits for a timer of its
  * own. This is exact, and takes only as long as the program does.
  *
- * Other systems do not show threads. On these systems a program counts as silent if it has printed nothing for twice as
- * long as its slowest answer took. A program that looks for input in a loop hardly sleeps, and gets a fixed time for
- * each message.
+ * A program that polls for input hardly ever sleeps, so it gets a fixed time for each message.
+ *
+ * Other systems do not show threads. There, a program counts as silent once it has printed nothing for twice as long as
+ * its slowest answer took.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 
-/** This many checks run in successive turns of the event loop. Later checks run once per millisecond. */
+/** Number of quick checks for silence, one per turn of the event loop. After these, we check once per millisecond. */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
-/** A program that stays awake for this time after a message is treated like one that never sleeps. */
+/** If a program's threads are still running this long after a message, we assume that they never sleep. */
 const awakeMsMax = 500;
 /** If a program never sleeps, we wait this long after each message, and then assume that it has finished. */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {
   readonly #pid: number;
-  /** The open state files of all threads; null on systems without such files. */
+  /** File descriptors of /proc/PID/task/TID/stat, one for each thread. Null on systems without these files. */
   #threadFiles: readonly number[] | null;
   #lastOutputMs = 0;
   #slowestAnswerMs = slowestAnswerMsMin;
@@ -67,10 +68,7 @@ export class SilenceDetector {
     return this.#areThreadsAsleep() && childrenOf(this.#pid).every(isTreeAsleep);
   }
 
-  /**
-   * Whether all threads sleep. Their state files stay open, since opening them takes ten times as long as reading them
-   * again.
-   */
+  /** Whether all threads sleep. Their /proc files stay open, since rereading is ten times as fast as opening. */
   #areThreadsAsleep(): boolean {
     try {
       const [first] = this.#threadFiles ?? [];
@@ -117,6 +115,6 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // The process has just exited, which wakes its parent.
+    return false; // The process has just exited. That wakes its parent, so the program is not asleep.
   }
 }

@@ -201,7 +201,7 @@ type Request = { readonly client: NodeId; readonly operation: string; readonly r
 class AnswerFinder {
   /** Requests that a client has received but not started yet, the oldest first. */
   #waiting: readonly Request[] = [];
-  /** Requests of this program that a client has started, by client, session and sequence number. */
+  /** This program's requests that are in progress at a client node. The key is "client session sequence". */
   readonly #started = new Map<string, Request & { readonly requestId: string }>();
   readonly #decisions = new Map<Decree, string>();
   readonly #requestsByDecree = new Map<Decree, string[]>();
@@ -252,8 +252,9 @@ class AnswerFinder {
   }
 
   /**
-   * Finds the request for an operation that a client node has started. Their texts may differ: the client node may put
-   * "say" before a chat message, or turn "add r3" into "add 3" in a membership change.
+   * Matches an operation that a client node has started to the request that caused it. The operation may be worded
+   * differently: the client node may put "say" before a chat message, or turn "add r3" into "add 3" in a membership
+   * change.
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

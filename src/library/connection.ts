@@ -52,7 +52,7 @@ export type ConnectionOptions = {
   readonly app?: AppName | undefined;
 };
 
-/** Connects to a cluster. Rejects with a PaxosError of one sentence if no cluster is running. */
+/** Connects to a cluster. Rejects with a one-sentence PaxosError if no cluster is running. */
 export async function openConnection(
   { config, key, app }: ConnectionOptions,
   presetsFolder: string,

@@ -11,7 +11,7 @@ export function simulate<State>(options: SimulateOptions<State>): Run;
 
 /**
  * Becomes a client of a running cluster. Rejects with a `PaxosError` if there is none. Replicas that are started by
- * hand need not run yet: requests wait for them.
+ * hand need not be running yet: requests wait for them.
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 
@@ -35,7 +35,7 @@ export interface SimulateOptions<State = unknown> {
 
 /** A fault as in a preset: `{ at: '2s', kill: 'r0' }`. docs/faults.md lists all of them. */
 export interface Fault {
-  /** The time since all nodes were ready, such as `2s`. */
+  /** When the fault happens, such as `2s`, counted from the moment when all nodes are ready. */
   readonly at: string;
   readonly [action: string]: unknown;
 }

@@ -20,7 +20,7 @@ import { didYouMean } from '../views/nearest.js';
 /** Settings that replace those of the preset, such as `faults`. */
 type Settings = { readonly [name: string]: unknown };
 
-/** Reads a preset. Throws a TypeError of one sentence if the preset cannot be read or is invalid. */
+/** Reads a preset. Throws a one-sentence TypeError if the preset cannot be read or is invalid. */
 export function readPreset(
   preset: string | object,
   presetsFolder: string,

@@ -96,8 +96,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the pace changes while the message waits, its delay is computed again. This reuses the same random numbers,
-      // so the new result is still a delay and never a loss.
+      // If the user changes the speed (pace) while the message waits, its delay is drawn again. The draw also decides
+      // loss, but it reuses the same random numbers, so a delayed message never turns into a lost one.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
@@ -144,7 +144,7 @@ export type RefusalSummary = RefusedDatagram & Pick<RefusedDatagramRecord, 'data
 
 export type RefusalCounter = {
   add(refused: RefusedDatagram): void;
-  /** Reports the refused datagrams that were only counted so far. */
+  /** Reports the refusals that have been counted but not yet reported. */
   flush(): void;
 };
 

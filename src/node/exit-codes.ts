@@ -20,7 +20,7 @@ export type DiskRefusal = 'damaged' | 'other version' | 'no disk' | 'other clust
 
 export type ExitCode = (typeof workerExitCodes)[keyof typeof workerExitCodes];
 
-/** An expected failure. The command that catches this error prints the sentence, and exits with the code. */
+/** An expected failure. The command that catches this error prints its message and exits with `code`. */
 export class WorkerFailure extends Error {
   /**
    * The reason why a disk could not be opened; null for any other failure. The caller adds advice for the user, which

@@ -1,6 +1,6 @@
 /**
- * The sockets of a node in an atomic broadcast. One socket receives the datagrams to the group of the node's role, and
- * the other socket sends to any group. Both sockets use the same interface.
+ * The two sockets of a node in an atomic broadcast. One listens to the multicast group of the node's role, and the
+ * other sends to any group. Both use the same interface.
  */
 import type { Socket } from 'node:dgram';
 import type { MulticastGroup, MulticastSettings } from '../paxos/groups.js';
@@ -66,8 +66,8 @@ async function openSender({ interface: address, timeToLive }: MulticastSocketOpt
 }
 
 /**
- * Opens the socket that receives the group. It is bound to the group's own address, so that it does not receive other
- * groups at the same port.
+ * Opens the socket that listens to the group. It is bound to the group's own address, so that it gets no datagrams for
+ * other groups on the same port.
  */
 async function openReceiver(group: MulticastGroup, multicast: MulticastSocketOptions['multicast']): Promise<Socket> {
   return bindUdpSocket(group, { reuseAddr: true }, (socket) =>

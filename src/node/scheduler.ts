@@ -20,7 +20,7 @@ export type Clock = {
 export type Scheduler = {
   /** Starts a timer. `delayMs` is the delay at full pace; a slower pace stretches it. */
   setTimer(delayMs: number, expire: () => void): void;
-  /** Delays a datagram by `delayAt(pace)`. `delayAt` is called again when the pace changes. */
+  /** Delays a datagram by `delayAt(pace)`, which is computed again whenever the pace (the speed setting) changes. */
   hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
   /**
    * Stretches or shrinks the remaining waits in proportion to the new pace. If a datagram has no delay at the new pace,

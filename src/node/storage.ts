@@ -73,8 +73,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // A disk that has just stopped lying may still be writing the records from `owed` (`isPaying`). A torn batch
-      // would overwrite those records, so we skip the torn batch.
+      // While `isPaying` is set, the disk is still writing the records that it had kept in memory. A torn batch would
+      // overwrite them, so we skip it.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

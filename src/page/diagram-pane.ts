@@ -14,7 +14,7 @@ import type { Arrow, RunStory } from './run-story.js';
 /** Sizes in units of the font size. A row has room for two lines of text. */
 const sizes = { row: 2.3, character: 0.65, time: 4.6, margin: 1.4 } as const;
 const lifelinesWidthRatio = { max: 0.55, preferred: 0.42 } as const;
-/** Minimum width for a column of times. Narrower panes, as on a phone, have no such column. */
+/** A pane must be at least this wide to show the column of times. Narrower panes, as on a phone, omit it. */
 const timesWidthMin = 40;
 /** If more arrows than this are visible, only the arrows of the selected row are drawn. */
 const arrowsInSightMax = 60;

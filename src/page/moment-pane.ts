@@ -70,7 +70,7 @@ function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | '
 /** Number of milestones that are shown for each branch. Nobody would read more. */
 const comparedMilestonesMax = 6;
 
-/** Shows the result of each branch, and its milestones after the branches diverged. */
+/** Compares alternative runs (branches): shows each one's outcome, and its key events after they diverged. */
 export function showComparison(branches: readonly (readonly [title: string, story: RunStory])[], since: number): void {
   elementById('branches').replaceChildren(
     ...branches.flatMap(([title, { feed, verdict }]) => {

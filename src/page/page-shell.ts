@@ -48,7 +48,7 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
       style.colorScheme === '' ? matchMedia('(prefers-color-scheme: dark)').matches : style.colorScheme === 'dark';
     style.colorScheme = isDark ? 'light' : 'dark';
   });
-  // If the page is embedded in a slide, the keys belong to the slide until the user clicks here.
+  // If the page is embedded in a slide, it takes no focus: key presses go to the slide until the user clicks the page.
   if (window.top === window) elementById('diagram').focus();
 }
 

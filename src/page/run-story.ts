@@ -11,7 +11,7 @@ import { type DiagramRow, DiagramRows, isShownAtLevel, visibleMessages } from '.
 import type { MessageView } from '../views/messages.js';
 import { messageKeyText } from '../views/step.js';
 
-/** A message between two rows. A position such as 3.5 lies between two rows. */
+/** A message, drawn from `sentRow` to `endRow`. An `endRow` of 3.5 means halfway between rows 3 and 4. */
 export type Arrow = {
   readonly from: NodeId;
   readonly to: NodeId;

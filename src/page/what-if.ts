@@ -70,7 +70,7 @@ function simulate({ preset }: RunStartRecord, pace: Pace) {
 
 function countEqualRecords(run: RunStartRecord, pace: Pace, recorded: readonly TraceRecord[]): number {
   const { session, records } = simulate(run, pace);
-  let equalCount = 1; // The first record may differ, since it contains a pace.
+  let equalCount = 1; // Skips the first record, whose preset may name another pace (speed) than the one we try.
   do {
     for (; equalCount < records.length; equalCount++) {
       if (!isDeepEqual(records[equalCount], recorded[equalCount])) return equalCount;
@@ -148,7 +148,7 @@ export function formatAddress({ changes, event }: PageAddress, configuration: Cl
   return `#${[...parts, ...(event === null ? [] : [`event-${event}`])].join()}`;
 }
 
-/** Parses the address. Returns null if the address is not a moment of this run. */
+/** Parses a URL fragment written by `formatAddress`. Returns null if it is not valid for this run. */
 export function parseAddress(hash: string, configuration: ClusterLayout): PageAddress | null {
   const changes: NamedChange[] = [];
   let event: number | null = null;

@@ -1,6 +1,6 @@
 /**
- * Parses and formats the base-36 numbers in batches, replies and saved states, and the fields of saved states. Speed
- * matters here, since a replica under load handles millions of these numbers a second.
+ * Parses and formats base-36 numbers and length-prefixed fields. Batches, replies and saved states are built from
+ * these. Speed matters here, since a replica under load handles millions of these numbers a second.
  */
 import { update } from './update.js';
 

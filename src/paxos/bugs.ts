@@ -1,11 +1,12 @@
 /**
- * Known bugs that can be switched on, one for each rule of the protocols. The gallery (the catalogue of broken
- * versions) shows what each bug breaks, and tests prove that the checker catches it. A bug breaks only its own rule. No
- * machine has a bug unless its options name it. In presets and in `--quirk`, a bug is called a quirk.
+ * Deliberate bugs that can be switched on, each of which breaks exactly one rule of a protocol. A node has a bug only
+ * if its options name it. Presets and `--quirk` call a bug a quirk.
+ *
+ * The gallery of broken versions shows what each bug breaks, and tests prove that the checker catches it.
  */
 import { type NodeId, nodeId } from './ballot.js';
 
-/** Bugs of the single-decree protocol, in the order of the gallery. */
+/** Bugs of the single-decree protocol, in the order in which users see them listed. */
 export const singleDecreeBugNames = [
   // Bugs of acceptors:
   'forgets-promise',
@@ -85,11 +86,11 @@ export const logBugNames = [
 ] as const;
 
 /**
- * Bugs of the atomic broadcast, in the order of the gallery. Some bugs of the replicated log apply to the broadcast,
- * too, because the two protocols share some rules.
+ * Bugs of the atomic broadcast, in the order in which users see them listed. Some bugs of the replicated log apply to
+ * the broadcast, too, because the two protocols share some rules.
  */
 export const broadcastBugNames = [
-  // Bugs of configurations:
+  // Bugs in handling configurations:
   'founds-alone',
   'believes-any-table',
   'unites-runs',
@@ -105,7 +106,7 @@ export const broadcastBugNames = [
   'tells-each-value-once',
 ] as const;
 
-/** All bugs, in the order of the gallery. */
+/** All bugs, in the order in which users see them listed. */
 export const bugNames = [...singleDecreeBugNames, ...logBugNames, ...broadcastBugNames] as const;
 
 export type LogBugName = (typeof logBugNames)[number];

@@ -80,8 +80,8 @@ export function commandsOf(batch: string): Command[] | null {
 }
 
 /**
- * The position of one command in a batch text, with the command's numbers. Callers move one object along the text
- * instead of creating an object for each command.
+ * A cursor in a batch text: the offsets of one command, and its parsed header fields. Callers move one object along the
+ * text instead of creating an object for each command.
  */
 export type CommandPosition = {
   session: number;
@@ -156,8 +156,8 @@ export type CommandArrays = {
 };
 
 /**
- * A batch text with its parsed columns. They are cached because a leader needs the columns of each batch twice: when
- * the batch arrives, and when it is decided.
+ * A batch text and its parsed commands. They are cached because a leader needs them twice: when the batch arrives, and
+ * when it is decided.
  */
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;

@@ -37,13 +37,13 @@ export type ClusterLayout = {
    */
   readonly multicast?: MulticastSettings;
   /**
-   * Settings of hosted programs. They have no roles, so only `clients` is filled. Absent if the nodes run the protocols
-   * of this repository.
+   * Settings for nodes that run a user's own programs. Such nodes have no Paxos roles, so the lists of proposers,
+   * acceptors and learners above are empty. Absent if the nodes run the protocols of this repository.
    */
   readonly guests?: HostedSettings;
   /**
-   * Settings of hosted programs of the multicast course. All four role lists are filled, and node ids are numbered by
-   * group.
+   * Settings for nodes that run students' atomic broadcast programs (docs/multicast.md). All four role lists are
+   * filled, and each role has its own range of node ids (see groups.ts).
    */
   readonly course?: MulticastCourseSettings;
 };
@@ -113,7 +113,7 @@ const protocolNames: ByProtocol<Protocol> = {
   course: () => 'course',
 };
 
-/** The unit of agreement: a decree, which a user opens, or a slot, which the protocol fills on its own. */
+/** The unit of agreement: a decree (one Paxos instance, started by a user) or a log slot (filled automatically). */
 export type DecisionUnit = 'decree' | 'slot';
 
 export const decisionUnitOf = (configuration: ClusterLayout): DecisionUnit =>

@@ -42,8 +42,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * A fast test for control characters: the bitwise AND of `code | (code << 1)` over all characters. In ASCII text, bit
-   * 6 of the result is 0 if and only if some character code is below 32.
+   * A fast test for control characters (codes below 32). In ASCII, only these have bits 5 and 6 both clear, so only
+   * they leave bit 6 of `code | (code << 1)` clear. This field ANDs that expression over all characters.
    */
   readonly andedCharacterBits: number;
 };

@@ -79,7 +79,8 @@ export type Input =
       readonly disk?: string;
       /**
        * Set if users start the nodes by hand, without a supervisor. In that case, if all initial members lose their
-       * disks, they can bootstrap a second log under the same cluster id.
+       * disks, they can bootstrap a second log under the same cluster id. So replicas must check that their peers have
+       * the same log.
        */
       readonly byHand?: true;
     }
@@ -91,7 +92,8 @@ export type Input =
   | { readonly type: 'timer'; readonly timer: Timer }
   /**
    * A user asks a client to propose a value. The client sends the value to `proposer`, or chooses a proposer if
-   * `proposer` is null. `requestId` marks the request in the trace, for a program that waits for its answer.
+   * `proposer` is null. `requestId` marks the request in the trace, so that the program that sent the request can find
+   * the answer.
    */
   | {
       readonly type: 'propose';
@@ -114,7 +116,7 @@ export type Effect =
    */
   | { readonly type: 'send'; readonly to: readonly NodeId[]; readonly message: Message; readonly group?: GroupName }
   | { readonly type: 'persist'; readonly record: PersistRecord }
-  /** Sets a timer. The driver chooses a random delay from `minMs` to `maxMs`, in milliseconds at full pace. */
+  /** Sets a timer. The driver chooses a random delay from `minMs` to `maxMs`, in milliseconds at full speed. */
   | { readonly type: 'set-timer'; readonly timer: Timer; readonly minMs: number; readonly maxMs: number }
   /** This node won the ring election: its own token came back. */
   | { readonly type: 'elected'; readonly election: number }
@@ -186,7 +188,7 @@ export type LogTimer =
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
-  /** A replica checks whether it misses decided slots. */
+  /** A replica checks whether it is missing decided slots. */
   | { readonly type: 'catch-up'; readonly attempt: number }
   | { readonly type: 'snapshot-resend'; readonly slot: Slot; readonly part: number; readonly attempt: number }
   | { readonly type: 'join-resend'; readonly attempt: number }
@@ -202,7 +204,7 @@ export type LogRecord =
 export type NonCheckpointRecord =
   /** The round that this member is about to use. It never uses this round again. */
   | { readonly type: 'log-round'; readonly round: number }
-  /** A promise. In an atomic broadcast, `to` is the disk id of the proposer to which the ballot was promised. */
+  /** A promise. In an atomic broadcast, `to` identifies the proposer that got the promise, by the id of its disk. */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
   | {
@@ -222,8 +224,8 @@ export type NonCheckpointRecord =
    * Stores configurations. In a replicated log, these are the initial members, or the configurations that a joining
    * node received.
    *
-   * In an atomic broadcast, the last entry is the configuration that the acceptor persisted. If the list has two
-   * entries, the first is the active configuration. Version 0.1.0 never wrote two entries.
+   * In an atomic broadcast, the list is [latest] or [active, latest]. `latest` is the last configuration that the
+   * acceptor agreed to, which may not be active yet. Version 0.1.0 never wrote two entries.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -271,13 +273,12 @@ export type LogEffect =
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * This node waits for `nodes`. An empty list ends the wait. A replica that does not know the members yet waits for a
-   * member to answer. A leader waits in two cases, both during a membership change.
+   * This node waits for `nodes`. An empty list ends the wait. There are three cases:
    *
-   * If `change` is set, too many of the new members are silent. The leader does not propose that change yet.
-   *
-   * If `leaving` is set, the leader waits until `nodes` have caught up with the log. Until then the client gets no
-   * answer. `leaving` lists the removed nodes, which must keep running during the wait.
+   * - A replica is waiting to learn who the members are.
+   * - `change` is set: the leader holds back this membership change, because too many of the new members are silent.
+   * - `leaving` is set: the leader holds back its answer to a membership change until `nodes` have caught up with the
+   *   log. `leaving` lists the removed nodes, which must keep running until then.
    */
   | {
       readonly type: 'blocked';
@@ -338,7 +339,7 @@ export type BroadcastTimer =
   /** A leader or candidate resends unanswered messages. A leader also sends its heartbeat. */
   | { readonly type: 'lead'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'acceptor-status' }
-  /** A learner asks for slots that it misses. */
+  /** A learner asks for slots that it is missing. */
   | { readonly type: 'learn'; readonly attempt: number };
 
 const broadcastTimerTypes: ReadonlySet<string> = new Set<BroadcastTimer['type']>([

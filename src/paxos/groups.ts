@@ -24,7 +24,7 @@ export type MulticastSettings = {
 /** Exclusive upper bound of the ids within a role. */
 export const idsPerGroup = 20;
 
-/** Returns the node id of, for example, acceptor 2. `id` counts within the group, from 1 to `idsPerGroup - 1`. */
+/** Converts a role and an id within it (1 to `idsPerGroup - 1`), such as acceptor 2, to a node id. */
 export const nodeInGroup = (group: GroupName, id: number): NodeId =>
   nodeId(groupNames.indexOf(group) * idsPerGroup + id);
 

@@ -1,4 +1,4 @@
-/** Settings of a replicated log, which the preset fixes: the initial members, the app, and limits. */
+/** Settings of a replicated log, taken from the preset: the initial members, the app, and limits. */
 import type { NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 import type { AppName } from './app.js';
@@ -37,9 +37,10 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
- * Serializes the settings of an atomic broadcast, for digests and cluster ids. Window, batch size and snapshot interval
- * may differ between nodes, so the text has the constants of version 0.1.0 in their place. Unlike in a log, the window
- * does not affect configurations.
+ * Serializes the settings of an atomic broadcast that must be equal at all nodes, for digests and cluster ids.
+ *
+ * Batch size and snapshot interval may differ between nodes. So may the window, which here does not affect
+ * configurations. The text has constants in place of these three, so that it still matches version 0.1.0.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

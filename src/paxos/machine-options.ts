@@ -37,9 +37,9 @@ export type MachineOptions = {
  * the node had just recovered this state from disk.
  */
 export type StateDump = {
-  /** The records that the node would read from its disk in such a restart. */
+  /** The records that the node would read from its disk if it restarted in this state. */
   readonly recovered: readonly PersistRecord[];
-  /** The effects that such a restart would emit. For example, they say which leader the node follows. */
+  /** The effects that the node would emit on restarting in this state, such as which leader it follows. */
   readonly effects: readonly Effect[];
 };
 

@@ -1,6 +1,6 @@
 /**
- * Creates the machine of a node, according to the protocol that its cluster runs. No other shared file imports the
- * protocols.
+ * Creates a node's machine (its step function) for the protocol that the cluster runs. Of the files that all protocols
+ * share, only this one imports their implementations.
  */
 import { createSingleDecreeMachine } from './single/machine.js';
 import { createBroadcastMachine } from './broadcast/machine.js';

@@ -34,7 +34,7 @@ export const memberIdStride = 100;
 
 export const nodeOfMemberId = (memberId: NodeId): NodeId => (memberId % memberIdStride) as NodeId;
 
-/** Formats a ballot of a log, such as 1.r0. If replica 0 is a member for the second time, the text is 1.r0#2. */
+/** Formats a ballot of a log, such as 1.r0. If r0 was removed and added again, the text is 1.r0#2. */
 export function formatLogBallot({ round, node: memberId }: Ballot): string {
   const node = nodeOfMemberId(memberId);
   return `${round}.r${node}${memberId === node ? '' : `#${(memberId - node) / memberIdStride + 1}`}`;

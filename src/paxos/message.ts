@@ -29,9 +29,10 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: lists the proposals that the acceptor has accepted from slot `from` on. A long promise is split into
-   * parts. It counts once all parts have arrived with the same `stateVersion`. The promise does not cover slots below
-   * `compactedBelow`, because the acceptor has compacted them.
+   * Phase 1b: lists the proposals that the acceptor has accepted from slot `from` on. Slots below `compactedBelow` are
+   * not covered, because the acceptor has compacted them.
+   *
+   * A long promise is split into parts. The promise counts once all parts have arrived with the same `stateVersion`.
    *
    * In an atomic broadcast, all proposers receive the promise. `to` is the disk id of the proposer that sent the
    * prepare.
@@ -101,7 +102,10 @@ export type LogMessage =
     }
   /** Asks for decisions from this slot on. The reply is `decisions`, or the first part of a snapshot. */
   | { readonly type: 'catch-up'; readonly from: Slot }
-  /** Decisions in consecutive slots from `first` on. `endSlot` is as in `replica-status`. */
+  /**
+   * Decisions in consecutive slots from `first` on. `endSlot` is one above the highest slot that the sender accepted or
+   * learned.
+   */
   | {
       readonly type: 'decisions';
       readonly first: Slot;
@@ -125,8 +129,8 @@ export type LogMessage =
    */
   | { readonly type: 'join' }
   /**
-   * Before the seed creates the cluster, it asks the other initial members, in rounds, whether they already know a
-   * configuration. `start` is a random number that is new each time the seed starts.
+   * The initial member with the lowest id creates the cluster. It first asks the other initial members, in rounds,
+   * whether they already know a configuration. `start` is a random number that is new each time the sender starts.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
   /** Reply of a replica that knows no members. A replica that knows members sends `join-reply` instead. */
@@ -147,8 +151,8 @@ export const stateVersionsPerStart = 1 << 20;
 
 export type BroadcastMessage =
   /**
-   * Client to proposers: `count` consecutive values of this session, numbered from `first` on (from 1). The client
-   * writes the batch text once and resends it unchanged. A proposer may forward it to the leader.
+   * Client to proposers: `count` consecutive values, beginning with number `first`. Each session numbers its values
+   * from 1. The client writes the batch text once and resends it unchanged. A proposer may forward it to the leader.
    */
   | {
       readonly type: 'submit';
@@ -193,9 +197,8 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * If the acceptor answers a probe that contained a configuration, it sends its latest persisted configuration. In
-       * all other cases it sends the active configuration. If it knows no active configuration, it sends the persisted
-       * configuration instead.
+       * Normally the active configuration. The acceptor sends the last one that it persisted instead if it knows no
+       * active one, or if it is answering a probe that contained a configuration.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -235,8 +238,8 @@ export type ElectionMessage =
 
 export type SingleDecreeMessage =
   /**
-   * Client to proposer. A client chooses a new random session each time it starts, so a message with equal session and
-   * sequence numbers is a resend.
+   * Client to proposer. A client chooses a new random session each time it starts, so a request with the same session
+   * and sequence number as an earlier one is a resend.
    */
   | {
       readonly type: 'request';
@@ -416,7 +419,7 @@ export function ballotOf(message: Message): Ballot | null {
 
 /**
  * Whether the type is one of the five single-decree messages of phases 1 and 2. A node ignores such a message if the
- * sender no longer has its original disk.
+ * sender's disk was replaced, because the sender has then forgotten its promises.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

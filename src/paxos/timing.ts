@@ -1,7 +1,7 @@
 /**
  * Retry delays, in milliseconds at full pace (real time; see src/faults/pace.ts). A slower pace stretches the timers
- * and also delays messages. Scaled back to full pace, a round trip then takes about 45 ms. Nothing is resent before a
- * reply could have arrived.
+ * and also delays messages. At the normal pace, for example, timers take 20 times as long, and a round trip takes up to
+ * 900 ms, which is 45 ms in the units of these delays. Nothing is resent before a reply could have arrived.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

@@ -1,6 +1,4 @@
-/**
- * Returns the settings with which a preset of a replicated log runs another app. Each setting has the form of `--set`.
- */
+/** Builds the `--set` overrides that switch a replicated log's preset to another app. */
 import type { AppName } from '../paxos/app.js';
 import { customApp } from '../paxos/log/apps/custom.js';
 

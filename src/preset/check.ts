@@ -223,7 +223,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   return again < 0 ? null : { path: [...path, again], text: `port ${ports[again]} is listed twice` };
 }
 
-/** Checks that the title names every bug, so that a broken version is never run by accident. */
+/** Checks that the title names every bug that is switched on, to warn users that this Paxos is broken. */
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
   if (untold === undefined) return null;
@@ -254,7 +254,7 @@ function faultRulesOf(shape: PresetShape): FaultRule[] {
   return [...everywhere, ...rules];
 }
 
-/** Checks that the nodes of rules, partitions, crashes and faults exist, and that no node starts twice. */
+/** Checks that all nodes named in rules, partitions, crashes and faults exist, and that no node starts twice. */
 function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout, data: unknown): readonly Problem[] {
   const nodes: readonly number[] = allNodes(configuration);
   const named = [

@@ -73,7 +73,8 @@ export function problemOfMulticast(shape: MulticastShape): Problem | null {
 }
 
 /**
- * Returns the plan of each client. `nodes` has one entry for each client. The clients submit different random numbers.
+ * Returns what each client submits, and when. `nodes` has one entry for each client. Each client gets its own seed, so
+ * that the clients do not all submit the same random numbers.
  */
 export function multicastClientPlansOf(
   { clients, values }: MulticastShape,

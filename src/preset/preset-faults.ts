@@ -76,8 +76,8 @@ function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: 
 }
 
 /**
- * The shape of a message type. It accepts the name on the screen and the name of the first release. For an unknown
- * name, the error message suggests the most similar name, or lists all names.
+ * The schema for a message type. It accepts both the name shown on screen and the name that the first release used. For
+ * an unknown name, the error message suggests the most similar name, or lists all names.
  */
 const messageTypeShape = (protocol: Protocol, about: string) => {
   const names = messageNamesIn(protocol);
@@ -130,7 +130,7 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
   });
 
-/** The shape of a crash, such as "a3 before-persist accept 2". */
+/** The schema for a crash. "a3 before-persist accept 2" crashes a3 before it persists the second accept. */
 export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
@@ -178,7 +178,7 @@ const nodeIdMax = 4 * nodesPerRoleMax - 1;
 export type NodeNaming = {
   /** The protocol whose message types the faults may name. */
   readonly protocol: Protocol;
-  /** The shape of a node. An editor shows `about`. */
+  /** The schema for a reference to a node. `about` is the help text that the user's editor shows. */
   nodeShape(about: string): v.GenericSchema<number | string, number>;
   /** Two groups of nodes, as an example in error messages. */
   readonly partitionExample: string;
@@ -286,7 +286,7 @@ export type PlannedFault = v.InferOutput<v.StrictObjectSchema<FaultFieldShapes, 
 /** The keys that give the parameters of a planned fault. Every other key names an action, such as `kill`. */
 type FaultParameterKey = 'at' | 'wipe' | 'node';
 
-/** Functions that convert each action. The error message lists the actions in this order. */
+/** Functions that build a `NodeAction`, by action name. Errors that list the actions use this order. */
 const nodeActionBuilders: {
   readonly [Key in Exclude<keyof FaultFieldShapes, FaultParameterKey>]: (
     value: NonNullable<PlannedFault[Key]>,

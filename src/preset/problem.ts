@@ -1,5 +1,6 @@
 /**
- * Describes a mistake in an input in one line: the place, the path, the expected value, and the value that was found.
+ * Formats input errors. Each is one line with the file and line number, the setting (such as `faults[0].at`), the
+ * expected value, and the value that was found.
  */
 
 export type DataPath = readonly (string | number)[];
@@ -50,13 +51,13 @@ export function quote(value: unknown): string {
 export type UncheckedPreset = {
   readonly data: unknown;
   /**
-   * Returns the place of a path for an error message, such as `mine.yaml:7`. If the line is unknown, returns only the
-   * file.
+   * Returns where a setting is written, such as `mine.yaml:7`, for an error message. If the line is unknown, returns
+   * only the file.
    */
   locationOf(path: DataPath): string;
 };
 
 export type UncheckedPresetResult =
   | { readonly ok: true; readonly uncheckedPreset: UncheckedPreset }
-  /** The reason is one sentence that begins with the place. */
+  /** `reason` is one sentence that begins with the error's location, such as `mine.yaml:7`. */
   | { readonly ok: false; readonly reason: string };

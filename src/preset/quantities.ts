@@ -1,9 +1,9 @@
 /**
- * Shapes of the simple values in a preset: durations, ratios, ids, client values. Each value is checked, and then
- * converted to a number or text.
+ * Schemas ("shapes") of the simple values in a preset: durations, ratios, ids, client values. Each value is checked,
+ * and then converted to a number or text.
  *
- * `about` is the help text that an editor shows. `about` must come before the conversion, since the JSON Schema is
- * generated only from the part before it.
+ * `about` is the help text that an editor shows. In a pipe, it must come before the conversion, since the JSON Schema
+ * generator ignores everything from the conversion on.
  */
 import * as v from 'valibot';
 import { quote } from './problem.js';

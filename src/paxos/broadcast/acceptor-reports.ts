@@ -1,6 +1,6 @@
 /**
  * Reports of an acceptor: its status, and the decisions that it knows. The acceptor also asks other acceptors for
- * decisions that it misses.
+ * decisions that it is missing.
  */
 import { maxSlot, type NodeId, type Proposal, type Slot, slotPlus } from '../ballot.js';
 import { type Effect, persist, setTimer } from '../effect.js';
@@ -48,8 +48,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status. The decisions that the status reports are persisted first. They must survive a crash, because a new
- * leader skips phase 1 for slots that enough acceptors report as decided.
+ * Creates a status message, after persisting the decisions that it will report. These must survive a crash, because a
+ * new leader skips phase 1 for slots that enough acceptors report as decided.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,

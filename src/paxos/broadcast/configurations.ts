@@ -8,12 +8,11 @@
  *
  * Proposers create configurations in two phases. The configuration's number works like a ballot:
  *
- * 1. An acceptor persists a configuration only if its number is higher than all that it persisted before, and if the
- *    configuration keeps all members of the active one. A configuration becomes active once a quorum of its members has
- *    persisted it.
- * 2. An acceptor that learns that the configuration is active persists this fact, too, unless it has persisted a later
- *    configuration. Once a quorum has done this, proposers use the configuration. All later active configurations keep
- *    its members.
+ * 1. Acceptors persist the configuration. An acceptor does so only if the number is higher than that of every
+ *    configuration it persisted before, and if no member of the active configuration is dropped. Once a quorum of its
+ *    members has persisted it, the configuration is active, but proposers do not use it yet.
+ * 2. Acceptors persist the fact that it is active, unless they have already persisted a later configuration. Once a
+ *    quorum has done this, proposers use the configuration. All later active configurations keep its members.
  *
  * A configuration that was persisted but never became active has no effect.
  */
@@ -56,10 +55,11 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run. They do if no node has different disks in them. They also do if
- * they share a quorum of members, because configurations of two different runs share fewer members than a quorum.
+ * Whether two configurations belong to the same run (see the top of this file). Either of two conditions is enough:
  *
- * The second test is needed for a configuration that no proposer uses yet, which may list another disk for some node.
+ * - Every node that is listed in both has the same disk in both.
+ * - They share a quorum of members, which configurations of different runs never do. This condition is needed because a
+ *   configuration that no proposer uses yet may list another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

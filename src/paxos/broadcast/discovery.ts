@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // If a status does not answer a probe of this proposer, it may be old. Such a status counts only if the proposer
-  // already has a status from the same disk.
+  // A status message that answers none of our probes may be stale. It counts only if we already have a status from this
+  // acceptor with the same disk id.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -75,7 +75,8 @@ export function handleAcceptorStatus(
     );
   proposer.reports.set(from, mergeAcceptorStatus(before?.disk === disk ? before : null, disk, status, answeredProbe));
   tryActivateConfiguration(proposer, effects);
-  // Proposes a new configuration if this acceptor is not a member yet, because a quorum may depend on its vote.
+  // If this acceptor is not a member yet, proposes a configuration that adds it. Only members vote, and the cluster may
+  // need its vote to reach a quorum.
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
@@ -287,8 +288,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration of this proposer's run. A proposer that has no run yet chooses the run with
- * the most acceptors in `answers`.
+ * Returns the latest active configuration of the run (one life of the broadcast) that this proposer has joined. If it
+ * has joined none yet, it chooses the run with the most acceptors in `answers`.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -313,8 +314,8 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
 /**
  * Guesses the active configuration from acceptors with disks of version 0.1.0. That version did not record which
  * configuration is active. But if such an acceptor has promised a ballot, some configuration must have been active. The
- * guess is the configuration that most acceptors persisted. A quorum must then persist its members again under a new
- * number.
+ * guess is the configuration that most acceptors persisted. The guess gets number -1, so that a quorum has to persist
+ * the same members again as a new configuration.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -330,8 +331,8 @@ const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised =
 
 /**
  * Returns the members of the next configuration. All members of active configurations stay. An acceptor that has
- * answered is added if it is new or belongs to the same run. If a node id appears with two disks, the disk that was
- * listed first is kept.
+ * answered is added if it is new or belongs to the same run as `base`. If a node id appears with two disks, the disk
+ * that was listed first is kept.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

@@ -58,8 +58,8 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips a slot if so many acceptors
- * know its decision that every quorum contains one of them.
+ * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips a slot if every possible
+ * quorum has an acceptor that knows the decision: for example, if 3 of 5 acceptors know it.
  *
  * If an answering acceptor is far behind, phase 1 can skip only a few slots. The promises would then contain many
  * slots, and this proposer would have to propose them all again. So the campaign is postponed once, to let that

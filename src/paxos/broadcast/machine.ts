@@ -65,7 +65,7 @@ import { startDiscovery, handleProbeTimer, handleAcceptorStatus } from './discov
 import { sizeLimitsFor } from './timing.js';
 import { isSameBallot } from '../ballot.js';
 
-/** The whole state of a node: plain data, which only its steps change. */
+/** The whole state of a node. It is plain data, and changes only when the node takes a step. */
 export type BroadcastNode =
   | { readonly role: 'client'; readonly state: BroadcastClient }
   | { readonly role: 'proposer'; readonly state: Proposer }

@@ -53,8 +53,8 @@ export type Proposer = {
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
   /**
-   * The value of `probeCount` when a quorum first answered. From then on, the proposer waits a few probes for the
-   * remaining acceptors before it forms the first configuration.
+   * The value of `probeCount` when a quorum first answered. From then on, the proposer sends a few more probes, to give
+   * the remaining acceptors time, before it forms the first configuration.
    */
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` has reached this number. */
@@ -136,9 +136,9 @@ export type Campaign = {
   readonly proposalsToAdopt: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
-  /** Ticks since the last answer. */
+  /** Ticks of the `lead` timer since the last answer. */
   ticksWithoutAnswer: number;
-  /** Extra ticks for the campaign's timeout on a slow network. They equal the time that a probe's answer takes. */
+  /** Extends the campaign's timeout on a slow network: the measured round trip to the acceptors, in ticks. */
   readonly extraWaitTicks: number;
 };
 
@@ -333,8 +333,7 @@ export function sendPrepare(
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 
 /**
- * Returns the number of the probe that a status answers. The result is -1 if the status answers no probe that this
- * proposer has sent since it started.
+ * Returns the number of the probe that had this nonce, or -1 if this proposer has sent no such probe since it started.
  */
 export function probeOfNonce({ probeCount, session }: Proposer, nonce: number): number {
   const answered = (nonce - session) >>> 0;

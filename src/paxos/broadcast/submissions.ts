@@ -1,7 +1,8 @@
 /**
- * Values that clients submit to the leader. The leader validates each message's batch text and concatenates these texts
- * into slots. It creates no object for each value, which would be too slow. For each session the leader remembers which
- * values it has received and which are decided. It acknowledges the decided values.
+ * Values that clients submit to the leader. Each message carries its values encoded in one string (see ../command.ts).
+ * The leader validates these strings and concatenates them into slots. It creates no object for each value, which would
+ * be too slow. For each session the leader remembers which values it has received and which are decided. It
+ * acknowledges the decided values.
  */
 import type { NodeId } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -36,8 +37,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // A batch text that is too long for one slot is ignored. It might fit in an accept, but a later promise would have to
-  // report it and could be too large for a datagram.
+  // A batch that is too long for one slot is ignored. It might fit in an accept message. But a later promise message
+  // would have to include it, and might then exceed the size of a datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -113,7 +114,8 @@ export function sendSubmitAcks(
 // against the leader.
 
 /**
- * Number of resends after which values are forwarded. Fewer resends are normal, because messages are lost or queued.
+ * A proposer forwards a client's values to the leader after this many resends. A few resends are normal, because
+ * messages get lost or queued.
  */
 const resendsBeforeForwarding = 5;
 /** After this many probes without a request, the proposer assumes that a client has its answer or has given up. */
@@ -235,7 +237,7 @@ function consistsOfValues(text: string, session: number, first: number, last: nu
   return place.end === text.length && next === last + 1;
 }
 
-/** Finds the ranges of values in a batch that another proposer created. */
+/** Lists the sessions and sequence numbers, as ranges, in a batch that another proposer created. */
 export function valueRangesIn(text: string): ValueRanges {
   const ranges: number[] = [];
   const place = createCommandPosition();

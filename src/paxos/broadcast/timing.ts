@@ -1,6 +1,6 @@
 /**
- * Retry delays and limits of the atomic broadcast, in milliseconds at full pace. Safety never depends on time, because
- * timers only decide when something is resent.
+ * Retry delays and limits of the atomic broadcast, in milliseconds at full speed (no slow motion). Safety never depends
+ * on time, because timers only decide when something is resent.
  */
 import type { NodeId } from '../ballot.js';
 import { batchLengthMax, messageLengthMax, operationLengthMax } from '../command.js';
@@ -32,9 +32,9 @@ export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One late answer raises `probesOutstanding` by at most this amount. Without the limit, a single very late answer would
- * make the network seem slow, and stale answers would then count as recent. On a network that really is slow, all
- * answers are late, so the increases add up to the real delay.
+ * One late answer raises the estimate of the network's delay (`probesOutstanding`) by at most this many probes. Without
+ * the limit, a single very late answer would make the network seem slow, and stale answers would then count as recent.
+ * On a network that really is slow, all answers are late, so the increases add up to the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
@@ -123,8 +123,8 @@ const earlyRepliesMax = 64;
 export const createRetransmissionTimeout = (): RetransmissionTimeout => ({ ticks: 1, earlyReplies: 0 });
 
 /**
- * Adapts the timeout: `all` messages are in flight, and `late` of them are overdue. Returns true if the sender should
- * reduce its window.
+ * Adapts the timeout, given the number of overdue messages (`late`) and of messages in flight (`all`). Returns true if
+ * the sender should reduce its window.
  */
 export function recordOverdueMessages(timeout: RetransmissionTimeout, late: number, all: number): boolean {
   if (late < 2 || late * 2 <= all) return false;

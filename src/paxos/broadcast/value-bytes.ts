@@ -25,7 +25,7 @@ export function bytesOfText(text: string): string {
 
 const continuationByte = (point: number, shift: number): number => 0x80 | ((point >> shift) & 0x3f);
 
-/** Converts bytes to readable text. Bytes that are not valid UTF-8 stay single characters. */
+/** Decodes bytes as UTF-8. A byte that is not valid UTF-8 becomes the character with the same code. */
 export function textOfBytes(bytes: string): string {
   if (!/[\x80-\xff]/.test(bytes)) return bytes;
   let text = '';

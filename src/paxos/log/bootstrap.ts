@@ -9,9 +9,11 @@
  * the second round was empty before, too. This means that all the disks were empty at the same moment: between the two
  * rounds. Answers to probes from before a restart of the seed do not count.
  *
- * A `join` message does not prove that its sender's disk is empty, because the message may be old. Any message that
- * only members send proves that a cluster exists. If the seed is the only initial member, replicas that joined later
- * may still have the log. So the seed asks those replicas twice, and bootstraps only if none of them answers.
+ * Three further rules:
+ * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
+ * - Any message that only members send proves that a cluster exists.
+ * - If the seed is the only initial member, replicas that joined later may still have the log. So the seed asks those
+ *   replicas twice, and bootstraps only if none of them answers.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. Once a result contains
@@ -29,7 +31,7 @@ import { ignoreMessage, type Replica } from './state.js';
 
 /** A round of probes: the seed asks all other initial members whether they already know the membership. */
 type BootstrapProbe = {
-  /** A random number that is new each time the seed starts. */
+  /** A random number that is new each time this node starts. */
   readonly startNonce: number;
   readonly round: number;
   /** The disk id of each node that has answered `bootstrap-empty` in this round. */
@@ -66,9 +68,9 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`.
- * The seed sends `join`, too, because the other replicas may have a cluster already. A seed without other replicas
- * sends nothing.
+ * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`. The
+ * seed node, which is to create the cluster, sends `join` too, because a cluster may exist already. A seed without
+ * other replicas sends nothing.
  *
  * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
  * cluster, so it behaves like any joining node.
@@ -93,7 +95,10 @@ export function startBootstrap(
 export const handleJoin = (bootstrap: Bootstrap, from: NodeId, known: KnownMembers | null): Effect[] =>
   known === null ? sendProbe(bootstrap, [from]) : sendJoinReply(from, known);
 
-/** Answers the seed's probe: with `join-reply` if this replica knows the members, otherwise with `bootstrap-empty`. */
+/**
+ * Answers the node that wants to create the cluster: with `join-reply` if this replica knows the members, otherwise
+ * with `bootstrap-empty`.
+ */
 export function handleBootstrapProbe(
   from: NodeId,
   { start, round }: LogMessage & { readonly type: 'bootstrap-probe' },
@@ -104,7 +109,7 @@ export function handleBootstrapProbe(
 
 /**
  * Records that an initial member knows no configuration. Replies to earlier rounds do not count. Once all other initial
- * members have replied in two rounds, the seed creates the first configuration.
+ * members have replied in two rounds, this node creates the first configuration.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -162,8 +167,8 @@ const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Records the sender's disk id. If the message is of a type that only members send, a cluster exists already, and the
- * seed gives up creating one.
+ * Records the sender's disk id. If the message is of a type that only members send, a cluster exists already, and this
+ * node gives up creating one.
  */
 export function observeReplicaMessage(
   bootstrap: Bootstrap,
@@ -192,8 +197,8 @@ function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
 }
 
 /**
- * Creates the first configuration. It becomes durable before any reply contains it, so a restarted seed never creates a
- * different one.
+ * Creates the first configuration. It becomes durable before any reply contains it, so this node never creates a
+ * different one after a restart.
  */
 function bootstrapCluster(
   { self, logSettings, ownDiskId, diskByNode }: Bootstrap,
@@ -248,8 +253,9 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect with the nodes that this node waits for. The seed waits for the initial members that have
- * not answered. A joining node accepts an answer from any member, but the effect names only the seed.
+ * Returns a `blocked` effect with the nodes that this node waits for. The seed node, which creates the cluster, waits
+ * for the initial members that have not answered. Any other node names just the seed, although an answer from any
+ * member will do.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -265,15 +271,15 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 //
 // A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
 // it in reply to `join`. A replica ignores another replica's ballots, promises, votes and decisions until it has that
-// reply. It would not be enough to check that the sender is a member: a client may have added a replica of the old log
-// to the new log.
+// reply. Checking that the sender is a member is not enough: a client may have added a replica of the old log to the
+// new log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that count only between replicas of the same log. All other types are needed to find out whether the
- * log is the same.
+ * Message types that are ignored unless the sender has the same log. The other types must get through, because they are
+ * needed to compare logs.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -288,8 +294,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most messages count only if the sender has the same log. If that is
- * unknown, the replica ignores the message and sends `join` to find out. The sender resends it later.
+ * Whether this replica may handle the message. Most messages are ignored unless the sender has the same log. If that is
+ * still unknown, the replica sends `join` to find out. The sender will resend the ignored message later.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -345,11 +351,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether both replicas have the same log, or null if this is unknown. The test compares configurations with the same
- * number: in the same log, they have the same members.
+ * Whether both replicas have the same log, or null if this is unknown. In the same log, configurations with the same
+ * number have the same members.
  *
  * The two lists may have no number in common, because a disk written by version 0.1.0 may lack the earliest
- * configurations. In that case the other replica is trusted if all its configurations are later than this replica's.
+ * configurations. Then nothing can be compared. A replica that is ahead (all its configurations are later than ours) is
+ * trusted. A replica that is behind has nothing to teach us, and stays unknown.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -377,8 +384,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the configurations for a `join-reply`. If the nodes are started by hand, they always include configuration 0,
- * which identifies the log.
+ * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list always includes
+ * configuration 0, which identifies the log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -389,11 +396,11 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether this replica, which does not know the members yet, may adopt them from this reply.
+ * Whether this replica may take its first list of members from this reply.
  *
- * If the nodes are started by hand, an initial member trusts only a sender that is or was a member. Suppose that all
- * initial members have lost their disks, while a non-voting replica of the old log is still running. The initial
- * members must then bootstrap a new log instead of joining the old log.
+ * If the nodes are started by hand, an initial member trusts only a sender that is or was a member. The reason: all
+ * initial members may have lost their disks while a non-voting replica of the old log is still running. Its reply would
+ * make them join the old log, when they must bootstrap a new one.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

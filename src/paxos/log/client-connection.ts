@@ -225,7 +225,7 @@ function setReceiver(operation: Operation, to: NodeId, tickNow: number): void {
 // The client's unanswered operations: a ring buffer by sequence number, which grows when it is full. Adding and
 // removing take constant time.
 
-/** Who waits for the result: a lane of the workload (by its index), the generated load, or a user. */
+/** Who waits for the result: a lane (one scripted list of operations, by index), the random load, or a user. */
 export type Requester = number | 'load' | 'user';
 
 export type Operation = {

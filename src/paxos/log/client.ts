@@ -1,6 +1,6 @@
 /**
- * Client of a replicated log. It has one session, in which it numbers its commands and reads, and resends each until it
- * is answered. The operations come from its workload and from users.
+ * Client of a replicated log. It has one session. Each operation (a command or a read) gets a sequence number and is
+ * resent until it is answered. The operations come from its workload and from users.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, type Input, unreachable } from '../effect.js';
@@ -36,7 +36,7 @@ type LogClientOptions = {
   readonly replicas: readonly NodeId[];
   readonly app: AppName;
   readonly workload: Workload | null;
-  /** Delay before the workload starts, in milliseconds at full pace. */
+  /** Delay before the workload starts, in milliseconds at full speed (no slow motion). */
   readonly startDelayMs: number;
   /** Maximum number of commands in one datagram. */
   readonly batchMax: number;
@@ -135,8 +135,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Continues a lane after a pause. The timer may have been set for a lane of the previous workload. That does no harm,
- * because it only shortens a pause.
+ * Starts the next operation of a lane (a scripted list of operations) after a pause. The timer may have been set for a
+ * lane of the previous workload. That does no harm, because it only shortens a pause.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -218,8 +218,8 @@ function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
 }
 
 /**
- * Returns the next operation that may start, or null. Replicas execute nothing of a session after `end-session`, so
- * that command waits until all other operations are answered and no lane has operations left.
+ * Returns the next operation that may start, or null. After `end-session`, replicas execute no more operations from
+ * this session. So that command waits until all other operations are answered and the workload has none left.
  */
 function takeNextRequest(client: LogClient): PendingRequest | null {
   const { pendingRequests, outstanding, lanes } = client;
@@ -340,7 +340,7 @@ export function generateOperation(
   }
 }
 
-/** Text prefixes for the operations of one session. One entry is enough: usually only one session generates load. */
+/** Caches the text prefixes of one session's operations. Usually only one session generates load. */
 let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
 
 function operationPartsOf(session: number): typeof cachedOperationParts {

@@ -100,7 +100,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate gives up when its own timer fires, not here.
+    resetElectionTimer(replica, effects); // A candidate gives up on its `scout-resend` timer, not on this one.
   }
 }
 
@@ -114,8 +114,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Only members campaign. A suspended leader starts a pre-vote even if it is no longer a member, because the replies
-  // may let it resume.
+  // Only members campaign. But a leader that lost its quorum (`suspendedLeader`) starts a pre-vote even if it is no
+  // longer a member, because the replies may let it resume.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -168,13 +168,13 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A late pre-vote reply extends the election timeout, but only if it is fewer than this many pre-votes old. */
+/** A late pre-vote reply extends the election timeout, unless this many newer pre-votes have started since. */
 const preVoteReplyAgeMax = 100;
 
 /**
- * Campaigns if the pre-vote is won, that is, if a phase-1 quorum hears no leader. In addition, a phase-2 quorum must
- * have replied, with any answer. This matters with flexible quorums: a candidate that cannot reach a phase-2 quorum
- * could decide nothing, so it must not replace a working leader.
+ * Campaigns if the pre-vote is won. That takes two things: a phase-1 quorum has replied "I hear no leader", and a
+ * phase-2 quorum has replied at all. The second condition matters with flexible quorums: a candidate that cannot reach
+ * a phase-2 quorum could decide nothing, so it must not replace a working leader.
  */
 function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { leadership } = replica;
@@ -193,11 +193,11 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   startScout(replica, { round: replica.highestRound, node: memberId }, effects);
 }
 
-// Phase 1 of one ballot, which covers all slots. A `Scout` contains its state.
+// Phase 1. It runs once per ballot, for all slots together, and keeps its state in a `Scout`.
 //
-// A promise counts once all of its parts have arrived, and all parts must describe the same state of the acceptor. The
-// promise covers all slots from its first slot on, except those that the acceptor has compacted. A leader proposes in a
-// slot only if a quorum of that slot's members has promised.
+// - A promise counts once all of its parts have arrived. All parts must describe the same state of the acceptor.
+// - A promise covers its first slot and all later ones, except those that the acceptor has compacted.
+// - A leader proposes in a slot only if a quorum of that slot's members has promised.
 
 /**
  * Starts phase 1. The caller persists the round in the same step, so it is durable before the first prepare is sent.
@@ -318,9 +318,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, regardless of where the promises begin. The function asks about the highest
- * possible slot, because every promise covers that slot. It subtracts 1 from `MAX_SAFE_INTEGER`, because
- * `hasPromisesFor` uses that number to mean "no quorum".
+ * Whether a phase-1 quorum has promised at all. Each promise covers the slots from some first slot on, so all of them
+ * cover the highest possible slot. That is `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` reserves `MAX_SAFE_INTEGER`
+ * for "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -367,9 +367,9 @@ export function recordHeartbeatReply(
  * Check-quorum: the leader steps down when no phase-2 quorum has replied since the last check. Its heartbeats stop, so
  * that replicas which do reach a quorum can elect another leader.
  *
- * The leader also steps down if it cannot propose anything. That happens in two cases. After a membership change, the
- * leader may still lack promises from a phase-1 quorum of the new members at two checks in a row. Or the leader may
- * lack slots that other replicas have compacted, while no replica sends it a snapshot.
+ * The leader also steps down in two cases where it cannot propose anything:
+ * - The members have changed, and for two checks in a row no phase-1 quorum of the new members has promised.
+ * - It lacks slots that other replicas have compacted, and no replica is sending it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
@@ -399,11 +399,11 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 }
 
 /**
- * Whether this leader is stuck. That is the case if it lacks slots that other replicas have compacted, is not fetching
- * a snapshot, and has applied nothing since the last check. The replicas that compacted these slots may be down.
+ * Whether this leader is stuck: it lacks slots that other replicas have compacted, yet it is not fetching a snapshot
+ * and has applied nothing since the last check. The replicas that compacted these slots may be down.
  *
- * A new election helps, because its promises come from running replicas. If such a replica has compacted slots, it can
- * also send a snapshot of them.
+ * A new election helps, because its promises come from running replicas. A running replica can send a snapshot of any
+ * slots that it has compacted.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -449,12 +449,12 @@ export function stepDownIfDecisionsPreempt(
 }
 
 /**
- * Steps down if this leader has a proposal in flight below `slot`. Called before a snapshot of these slots is
- * installed.
+ * Steps down if this leader has a proposal in flight below `slot`. Called before installing a snapshot that covers all
+ * slots below `slot`.
  *
  * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its own value was chosen.
  * If the leader went on, its next heartbeat would announce the slot as decided, and followers would apply this leader's
- * value.
+ * value even if another one was chosen.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;
@@ -480,9 +480,10 @@ function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
 // Step 7: suspended leader.
 
 /**
- * Steps down, but keeps the ballot and the proposals to resume with. Example: phase 1 needs four of five members, and
- * phase 2 needs two. Two members crash, and the leader is cut off for a while. When it is back, no replica can win an
- * election, but the old leader can still decide, because its ballot is valid until acceptors promise a higher one.
+ * Steps down, but keeps the ballot and the proposals so that it can resume later. Example: phase 1 needs four of five
+ * members, and phase 2 needs two. Two members crash, and the leader is cut off for a while. When it is back, three
+ * members are up: too few to win an election, but enough to decide. The old leader's ballot stays valid until acceptors
+ * promise a higher one.
  */
 function suspendLeadership(replica: Replica, leader: Leader): void {
   const { scout, leadership } = replica;
@@ -491,8 +492,8 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * Ends the wait for pre-vote replies, so that a suspended leader may resume. Replies that arrive later still count,
- * until the election timeout starts the next pre-vote.
+ * Ends the wait for pre-vote replies, so that a leader that stepped down after check-quorum may resume. Replies that
+ * arrive later still count, until the election timeout starts the next pre-vote.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;

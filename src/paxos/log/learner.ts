@@ -85,7 +85,8 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 
 /**
  * Persists the fact that all applied slots are decided, so that this replica still knows the decisions after a crash.
- * Users must not switch off removed members before enough replicas have done this.
+ * Membership changes rely on this: until enough replicas have persisted the decisions, the removed members must keep
+ * running.
  *
  * A disk write adds latency for clients. So call this only if the step writes to disk or replies anyway.
  */
@@ -140,7 +141,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
   return replica.membership?.configurations.at(-1)?.number !== before;
 }
 
-/** Continues with the next known slot, even if slots before it are missing. Only a bug uses this. */
+/** Skips ahead to the next decided slot, leaving a gap. Only the deliberate bug 'applies-over-holes' calls this. */
 function skipMissingSlots(learner: Replica['learner']): void {
   const known = [...learner.decided.keys()].filter((slot) => slot >= learner.appliedBelow);
   if (known.length > 0) learner.appliedBelow = Math.min(...known) as Slot;
@@ -189,7 +190,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // If the next slot is decided, this replica only lacks the members to apply it. A catch-up request would not help.
+  // If the next slot is decided but not applied, this replica does not know the configuration yet. A catch-up request
+  // would not help with that.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));

@@ -1,14 +1,14 @@
 /**
  * Decides when a leader proposes a membership change, and when it answers the client.
  *
- * Proposing: once a change takes effect, only the new members decide slots, including any further change. If too few of
- * them are running, the cluster never decides again. So the leader first needs heartbeat replies from enough new
- * members to form a phase-1 and a phase-2 quorum.
+ * Proposing: once a change takes effect, only the new members vote. If too few of them are running, the cluster can
+ * never decide again, not even to undo the change. So the leader first needs heartbeat replies from enough new members
+ * to form a phase-1 and a phase-2 quorum.
  *
- * A reply counts only if its heartbeat was sent after a slot became free for the change. Older replies do not prove
- * that the members are still running, because the leader's process may have been paused in the meantime. If too few
- * members reply, the leader drops the change and lists the silent members in a `blocked` effect. The client then
- * resends its request.
+ * A reply counts only if its heartbeat was sent after the leader had a free slot in which to propose the change. Older
+ * replies do not prove that the members are still running, because the leader's process may have been paused in the
+ * meantime. If too few members reply, the leader drops the change and lists the silent members in a `blocked` effect.
+ * The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -29,10 +29,11 @@ const missedHeartbeatsMax = 4;
 
 /**
  * Number of heartbeats that a member may miss while a change waits for its reply. This limit is higher than
- * `missedHeartbeatsMax`, because heavy loss or a slow disk causes long pauses between replies. With the lower limit, a
- * distant member would then never count in time.
+ * `missedHeartbeatsMax`, because heavy loss or a slow disk causes long pauses between replies. With the lower limit,
+ * the leader would keep dropping the change before a distant member's reply arrived.
  *
- * If the window is one slot, the waiting change blocks all other commands. So the lower limit applies in that case.
+ * Exception: if only one slot may be in flight (`window` is 1), the waiting change blocks all other commands. The lower
+ * limit then applies, to keep that wait short.
  */
 const missedHeartbeatsMaxInChange = 20;
 

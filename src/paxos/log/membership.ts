@@ -12,9 +12,8 @@ export type Membership = {
   /** Quorum sizes of the first configuration. Null if this configuration is not known yet. */
   readonly initialQuorums: QuorumSizes | null;
   /**
-   * The known configurations, in ascending order of `from`. The list begins with the oldest configuration that is still
-   * needed. Its last configuration may not be active yet. The list is never changed in place, because messages contain
-   * it.
+   * The known configurations, sorted by `from`: from the oldest that is still needed to the newest, which may not be
+   * active yet. The array is never changed in place, because outgoing messages refer to it without copying.
    *
    * A joining node that lacks configuration 0 has an empty list. It cannot replay the log from slot 0, so it waits for
    * a snapshot.
@@ -276,8 +275,8 @@ export function parseMembershipChange(operation: string): ParsedChange {
  * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Other text
  * stays as it is.
  *
- * Clients do this before they send the command. Replicas refuse names and must keep doing so, because all versions must
- * compute the same result.
+ * Clients do this before they send the command. Replicas cannot take this over: released versions refuse names, and old
+ * and new replicas must compute the same result for each command.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;

@@ -76,8 +76,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
 }
 
 /**
- * Raises the promise. A lower ballot must not replace it, because a checkpoint may list the promise before values that
- * were accepted at lower ballots.
+ * Raises the promise, but never lowers it. Records may be replayed out of ballot order: a checkpoint may list the
+ * promise first, and then values that were accepted at lower ballots.
  */
 function raisePromise(replica: Replica, ballot: Ballot): void {
   const { acceptor } = replica;

@@ -1,6 +1,6 @@
 /**
  * Replica of a log. `step` takes one input (a start, a timer or a message) and returns the effects. It passes the input
- * to the right role. Then `applyAndPropose` does everything that has become possible.
+ * to the right role. Then `applyAndPropose` applies decided slots, proposes more, and answers reads.
  */
 import { isSameBallot, type NodeId, type Ballot, compareBallots, decreeNumber, maxSlot, type Slot } from '../ballot.js';
 import { type Effect, type Input, isLogTimer, type LogTimer, setTimer, send, unreachable } from '../effect.js';
@@ -136,7 +136,7 @@ function step(node: LogNode, input: Input): Effect[] {
 
 /**
  * Continues after new decisions: applies slots, proposes more, and answers reads. The catch-up timer also calls it,
- * because something may have become possible without a message.
+ * because this work can become unblocked without any message arriving.
  */
 function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
@@ -289,7 +289,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
     case 'pre-vote-reply':
       handlePreVoteReply(replica, from, disk, message, effects);
       break;
-    // Messages of the catch-up, with decisions and snapshots:
+    // Catch-up messages, which transfer decisions and snapshots:
     case 'catch-up':
       sendDecisions(replica, from, message.from, effects);
       break;
@@ -514,7 +514,7 @@ function learnDecisions(
 
 // Bootstrap: learning the members, and sending them to other replicas.
 
-/** Appends the effects of a bootstrap step. If the step has learned the members, the replica adopts them and starts. */
+/** Appends the effects of a bootstrap step. If the result has configurations, the replica adopts them and starts. */
 function applyBootstrapResult(
   node: LogNode,
   { effects: bootstrapEffects, configurations }: BootstrapResult,
@@ -528,7 +528,7 @@ function applyBootstrapResult(
   recordInitialConfiguration(replica, configurations);
   if (isAtWork) return;
   startReplica(replica, effects);
-  // A new cluster has no leader yet, so the seed need not wait for an election timeout.
+  // A new cluster has no leader yet, so the node that created it need not wait for an election timeout.
   if (bootstrap.mayBootstrap && hasOnlyInitialConfiguration(configurations)) startPreVote(replica, effects);
 }
 
@@ -536,8 +536,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether a `join-reply` has a configuration that this replica still needs. A replica that has had no reply yet needs
- * any configuration. A replica that has only received later configurations needs configuration 0.
+ * Whether a `join-reply` tells this replica something that it still needs. The first reply always does. After that, a
+ * reply helps only if it contains configuration 0 and the replica still lacks the members.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

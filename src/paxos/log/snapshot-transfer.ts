@@ -49,9 +49,8 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
   };
 }
 
-// Sending: besides its latest snapshot, a replica keeps an earlier one. Otherwise a transfer could never finish in a
-// busy cluster, which takes snapshots often. The earlier one is the previous snapshot, or an older one that another
-// replica is still fetching.
+// Sending: a replica keeps two snapshots. With only the latest, a transfer could never finish in a busy cluster, which
+// takes snapshots often. The older of the two is not replaced while another replica is still fetching it.
 
 export type StoredSnapshots = {
   latestSnapshot: Snapshot | null;
@@ -91,7 +90,7 @@ export function snapshotPartFor(
   return latestSnapshot !== null && latestSnapshot.slot > slot ? snapshotPart(latestSnapshot, 0) : null;
 }
 
-/** Returns the first part of the latest snapshot, for a replica that misses compacted slots. */
+/** Returns the first part of the latest snapshot, for a replica that needs slots which have been compacted. */
 export function firstSnapshotPart(source: StoredSnapshots, applied: Slot): LogMessage | null {
   return snapshotPartFor(source, { slot: applied, digest: null, part: 0 });
 }

@@ -200,8 +200,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // After a restart with another snapshot interval, the replica may take a snapshot while it replays its log. Decisions
-  // after that snapshot may already be durable, and the checkpoint must keep them.
+  // Keeps the durable decisions above the snapshot, since the checkpoint replaces their records. There can be some if
+  // the replica restarted with another snapshot interval, and takes a snapshot partway through replaying its log.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);

@@ -327,7 +327,7 @@ export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): E
 // Results of one session by sequence number. Results with consecutive numbers are stored in a growing ring buffer,
 // which is faster than a Map. The few results that do not fit in the ring are stored in a Map.
 
-/** The part of a Map's interface that results need. */
+/** The subset of Map's methods that is needed to store results. */
 type ResultsBySequence = {
   readonly size: number;
   get(sequence: number): string | undefined;
@@ -339,10 +339,7 @@ type ResultsBySequence = {
 
 const initialRingLength = 8;
 
-/**
- * The ring grows only if at least one in this many entries is in use. Otherwise two sequence numbers that are far apart
- * could make the ring huge.
- */
+/** The ring grows only if it is at least a quarter full. Otherwise two distant sequence numbers could make it huge. */
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {

@@ -370,8 +370,8 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Records which replicas have the same log as this replica. Null if a supervisor starts the nodes, because then there
-   * is only one log.
+   * Which replicas have the same log as this one. Nodes that are started by hand can bootstrap a second log after
+   * losing their disks. Null if a supervisor starts the nodes, because then there is only one log.
    */
   sameLogByDisk: SameLogByDisk | null;
   /** Configuration 0, whose disk ids identify the log. Null if it is unknown, as on a disk written by version 0.1.0. */
@@ -460,12 +460,12 @@ export function memberInConfiguration(
 export const ownMember = (replica: Replica): Member | null => latestMember(replica, replica.self, replica.ownDiskId);
 
 /**
- * Whether the sender (node and disk) owns the member id in this ballot. A node with a new disk is a different member,
- * so it does not own its old id.
+ * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
+ * a node with a new disk does not own its old ballots.
  *
  * If this replica does not know the member id, it trusts the sender. The member may have been removed before this
- * replica's snapshot, or added in slots that this replica lacks. Trusting is safe, because each id belongs to one
- * member only, and a replica uses only its own id.
+ * replica's snapshot, or added in slots that this replica lacks. Trusting is safe: ids are never reused, and a replica
+ * puts only its own id in its ballots.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;

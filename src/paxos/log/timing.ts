@@ -1,6 +1,6 @@
 /**
- * Retry delays and limits of the replicated log, in milliseconds at full pace. Safety never depends on time, because
- * timers only decide when something is resent.
+ * Retry delays and limits of the replicated log, in milliseconds at full speed (no slow motion). Safety never depends
+ * on time, because timers only decide when something is resent.
  */
 import type { TimerWait } from '../timing.js';
 

@@ -78,8 +78,8 @@ function answerQuery({ bugs }: Learner, from: NodeId, decree: Decree, { decided,
 }
 
 /**
- * Sets the timer after which the learner asks for the decision, if it still lacks it. Called when the START message
- * arrives or a decree is opened.
+ * Sets a timer to ask for the decision, in case it has not arrived by then. Called when the election ends (the START
+ * message arrives) or a decree is opened.
  */
 export function setLearnerQueryTimer(learner: Learner, decree: Decree): Effect[] {
   if (stateOf(learner, decree).decided !== null) return [];

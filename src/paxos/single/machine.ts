@@ -133,7 +133,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over, but the token's candidate does not know that. So this node sends START to the candidate.
+      // The election is over, but the node that created this token does not know. So we send it the result (START).
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -293,7 +293,7 @@ function handleSingleDecreeTimer({ proposer, learner, client }: SingleDecreeNode
   }
 }
 
-/** Announces the roles in the same step if this node was elected. */
+/** If `effects` show that this node has just won the election, also announces each node's Paxos role. */
 function announceIfElected(node: SingleDecreeNode, effects: Effect[]): Effect[] {
   const elected = effects.find((effect) => effect.type === 'elected');
   if (elected === undefined) return effects;
@@ -317,7 +317,7 @@ function startWorkOnDecree(node: SingleDecreeNode, decree: Decree, afterMs: numb
   ];
 }
 
-/** Asks for the decisions of earlier decrees, because a node that receives START late has missed them. */
+/** Asks for the decisions of earlier decrees, which a node has missed if it learns the election result late. */
 function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
   const effects: Effect[] = [];
   for (let earlier = Math.max(0, node.decree - activeDecreesMax + 1); earlier < node.decree; earlier++) {

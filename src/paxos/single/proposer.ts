@@ -44,8 +44,8 @@ type ProposerState = {
   /** Timers that fired while this decree was inactive. They are handled when a node asks for the decision. */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * While this decree is inactive, the proposer handles this many more timers before it postpones the rest; see
-   * `reactivateDecree`.
+   * Number of timers that the proposer still handles for this decree once it is too old to be active. Further timers go
+   * to `postponedTimers`. See `activeDecreesMax` and `reactivateDecree`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -180,9 +180,11 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  * Handles a `query` for a decision that this proposer does not know. The nodes that knew it may have forgotten it, so
  * the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
  *
- * After a restart, the first query starts such a ballot. Otherwise the proposer waits until one node has asked several
- * times, because another proposer may still be working on the decree. If the ballot finds nothing, a value can still be
- * chosen later. So the proposer tries again after twice as many queries.
+ * The proposer normally waits until one node has asked several times, because another proposer may still be working on
+ * the decree. Only the first query after a restart starts a ballot at once.
+ *
+ * If the ballot finds nothing, a value can still be chosen later. So the proposer tries again after twice as many
+ * queries.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);

@@ -45,7 +45,7 @@ export function createRing(self: NodeId, nodes: readonly NodeId[]): RingElection
   };
 }
 
-/** Starts an election with a new number. This node turns red and sends its own token. */
+/** Starts an election with a new number. This node becomes a candidate ('red') and sends its own token. */
 export function startElection(ring: RingElection): Effect[] {
   joinElection(ring, ring.election + 1);
   return [...sendOwnToken(ring), setSilenceTimer(ring)];
@@ -71,7 +71,7 @@ export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'e
   return timer.heard === ring.electionMessageCount ? startElection(ring) : [setSilenceTimer(ring)];
 }
 
-/** Counts an election message. Role messages count, too, because they show that the election continues. */
+/** Counts an election message. The winner's role announcements count, too, as a sign that the election goes on. */
 export function recordElectionMessage(ring: RingElection): void {
   ring.electionMessageCount++;
 }
@@ -118,9 +118,9 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node that learns of an election sends its own token, even if it has seen a higher token. The reason: the
-  // highest candidate might be unable to receive messages, and would never learn that it won. Another node can then win
-  // instead.
+  // Every node that learns of an election sends its own token around the ring, even if it has seen a higher one. The
+  // highest candidate might be unable to receive messages, so it would never see its token return. Its neighbour then
+  // skips it, and a lower candidate's token can complete the circle.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -129,7 +129,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node has sent no token in this election since it started. So it sent this token before a restart.
+  // This node is idle, so the token is left over from before its restart.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -246,7 +246,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // The winner stops waiting for silent nodes. If they have crashed, they ask for START after their restart.
+  // The winner stops waiting for silent nodes. If they have crashed, they ask for the result (START) when they restart.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

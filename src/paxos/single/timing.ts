@@ -29,12 +29,12 @@ export const tokenSendsMax = 4;
  * acknowledgement.
  */
 export const roleMessageSendsMax = 3;
-/** Number of times that START is sent to one node. After that, the node has to ask for it. */
+/** Number of times that the election result (START) is sent to one node. After that, the node has to ask for it. */
 export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * An idle proposer starts a ballot to find the decision once the same node has sent this many queries. The number
+ * Once one node has asked this many times for a decision, an idle proposer starts a ballot to find it. The threshold
  * doubles with each such ballot, up to `queriesBeforeBallotMax`. With this cap, a value that is chosen later is still
  * found within a minute.
  */
@@ -44,8 +44,8 @@ export const queriesBeforeBallotMax = 16;
 export const requestSendsMax = 2;
 
 /**
- * Only this many of the latest decrees are active. If an older, inactive decree is undecided, nodes stop resending its
- * messages until some node asks for the decision. Otherwise each undecided decree would cause traffic forever.
+ * Only this many of the latest decrees are active, so that undecided decrees do not cause traffic forever. Nodes resend
+ * the messages of an older decree only when some node asks for its decision.
  */
 export const activeDecreesMax = 8;
 /**

@@ -103,7 +103,8 @@ function unsupportedProgramReason(file: string, text: string): string | null {
 }
 
 /**
- * Returns advice if the file is a shell script of the atomic broadcast course, which we cannot read. Otherwise null.
+ * Recognises the shell scripts of the multicast course (docs/multicast.md). We cannot read these scripts, so the result
+ * is advice for the user. Returns null for other files.
  */
 function unsupportedCourseScriptReason(file: string, text: string): string | null {
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;

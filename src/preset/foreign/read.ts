@@ -37,7 +37,7 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   return whole.ok ? { ok: true, uncheckedPreset: { ...whole.uncheckedPreset, locationOf } } : whole;
 }
 
-/** Converts hosts.txt. The file lists only nodes, so the clients wait for a value from the user. */
+/** Converts hosts.txt to a preset. The file gives the clients no values to propose, so they wait for the user. */
 export function readHostsFile(text: string, file: string): UncheckedPresetResult {
   const lines = text.split(/\r?\n/).map((line, index): HostsLine => ({ text: line, lineNumber: index + 1 }));
   const read = parseHostsFile(lines);

@@ -36,10 +36,7 @@ export function readRunScript(text: string): RunScriptResult {
   return mistakes.length > 0 ? { ok: false, mistakes } : { ok: true, script: { hostsLines, processLaunches } };
 }
 
-/**
- * Compares the processes that the script starts with the hosts.txt that it writes. Each listed process must be started
- * once, in its role.
- */
+/** Checks that the script starts each process in its hosts.txt, and in the listed role. */
 export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { processes }: HostsFile): readonly Mistake[] {
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
     const process = processes[id];

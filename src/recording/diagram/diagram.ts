@@ -45,11 +45,11 @@ export type Arrow = {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly message: Message;
-  /** Index of the moment that sent the message. Null if it was sent outside of the time window. */
+  /** Index in `moments` of the point where the arrow starts. Null if the message was sent outside the time window. */
   readonly sentMomentIndex: number | null;
   /**
-   * Index of the moment of arrival or loss. Null if this happened outside of the time window, or if the receiver is
-   * unknown.
+   * Index in `moments` of the point where the message arrived or was lost. Null if this happened outside the time
+   * window, or if the receiver is unknown.
    */
   readonly endMomentIndex: number | null;
   /** The fate of the message. 'unseen' means that it had not arrived by the end of the time window. */
@@ -70,7 +70,10 @@ export type Diagram = {
   readonly ballotText: BallotFormatter;
 };
 
-/** Number of turning points that are kept. They are read after every event, so only the latest event's must fit. */
+/**
+ * Number of turning points (such as a chosen value or a new leader) that are kept. They are read after every event, so
+ * the limit only has to cover a single event.
+ */
 const turningPointsPerEventMax = 100;
 
 /** Creates the diagram. `records` begins with the first record of the run. */
@@ -143,7 +146,7 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /** Adds an event. `rules` contains the consequences of the event for the whole cluster. */
+  /** Adds an event. `rules` are notes on what it means for the whole cluster, such as that a value is now chosen. */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -274,7 +277,7 @@ function nodeEventsOf(records: readonly TraceRecord[]): readonly NodeEvent[] {
 
 const stepKeyText = ({ from, incarnation, step }: Omit<MessageKey, 'part'>): string => `${from} ${incarnation} ${step}`;
 
-// The selection of a recording that a diagram shows.
+// The part of a recording that a diagram shows.
 
 export type DiagramSelection = {
   /** Start of the time window, in milliseconds since the start of the run. Both ends are included. */
@@ -340,8 +343,8 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // `left` includes the last of each node's old records. Its sequence number tells `CausalOrder` not to wait for the
-    // node's dropped records.
+    // Each node's last old record stays in `left`. That record's sequence number tells `CausalOrder` not to wait for
+    // the node's dropped records.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

@@ -8,7 +8,7 @@ import { foldedColumns } from '../../views/diagram/drawing.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
 import type { Mark } from './marks.js';
 
-/** Time within which events on a shared lifeline become one moment. */
+/** Where several nodes share a lifeline, events within this time are drawn as one point (a `Moment`). */
 const momentMergeWindowMs = 5;
 
 export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayout): Diagram {
@@ -44,7 +44,10 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
   return { ...diagram, lifelines: [...new Set(lifelineOf.values())], moments, arrows: withoutRepeatedArrows(arrows) };
 }
 
-/** Joins the moments of a shared lifeline. `newIndexes` maps the old index of each moment to its new one. */
+/**
+ * Merges points (moments) that are close together on a lifeline that several nodes share. `newIndexes` maps the old
+ * index of each moment to its new one.
+ */
 function mergeMoments(
   { moments, arrows }: Diagram,
   lifelineOf: ReadonlyMap<NodeId, Lifeline>,
@@ -68,8 +71,8 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Every arrow must point downward. So after the merge, each received message must still have been sent at an
-      // earlier moment.
+      // Every arrow must point downward. So this point merges into the earlier one only if all messages that arrive
+      // here were sent before that earlier point.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);
@@ -107,7 +110,7 @@ function marksWithNodes(moments: readonly Moment[], labels: ReadonlyMap<NodeId, 
   });
 }
 
-/** Removes repeated arrows, since a message to several nodes of one lifeline needs only one arrow. */
+/** Removes repeated arrows: if several receivers of a message share a lifeline, one arrow is enough. */
 const withoutRepeatedArrows = (arrows: readonly Arrow[]): readonly Arrow[] => [
   ...new Map(arrows.map((arrow) => [JSON.stringify(arrow), arrow])).values(),
 ];

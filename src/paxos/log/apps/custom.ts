@@ -13,7 +13,7 @@ export type UserStateMachine = {
   create(): unknown;
   /** Executes the command: changes the state, and returns the result. */
   apply(state: unknown, command: string): unknown;
-  /** Serializes the state. It may be absent if the state is plain data, which JSON can represent. */
+  /** Serializes the state. You can omit this function if the state is plain data that JSON can represent. */
   readonly snapshot?: (state: unknown) => string;
   readonly restore?: (text: string) => unknown;
   /** Commands for the clients of simulations and tests. */
