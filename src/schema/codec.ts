@@ -55,14 +55,13 @@ function createEncoding<Value extends object>(layout: FieldLayout<Value>, type: 
 type WithType = { readonly type: string };
 
 /**
- * The layouts of each type, by code. Existing disks and other versions of this program depend on these codes. So never
- * change or remove a line, and never reuse a code.
- * - A new type takes the next free code of its table.
- * - A new field of an existing type also takes the next free code: add a second layout with the new field at its end.
- *   Make the field optional in the type. A value without the field is written with the earlier layout.
+ * The field layouts of each type, keyed by the numeric code that is written before the fields. Existing disks and other
+ * versions of this program depend on these codes. So never change or remove an entry, and never reuse a code.
+ * - For a new type, take the next free code in the table.
+ * - For a new field of an existing type, also take the next free code, and add a second layout that ends with the
+ *   field. Make the field optional in the type. A value without the field is written with the earlier layout.
  *
- * test/schema/codes.test.ts has the bytes of each code in order. The test fails if a code is missing or its bytes
- * changed.
+ * test/schema/codes.test.ts lists the bytes of each code in order, and fails if a code is missing or its bytes changed.
  */
 export type LayoutTable<Value extends WithType> = {
   readonly [Type in Value['type']]: { readonly [code: number]: FieldLayout<Extract<Value, { readonly type: Type }>> };

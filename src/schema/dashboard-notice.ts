@@ -40,8 +40,8 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
 }
 
 /**
- * Converts a notice to the content of a discovery file. The connection is protected by the key, so there is no token.
- * The process id is unknown.
+ * Converts a notice to the content of a discovery file. There is no token, since the cluster's shared key protects the
+ * connection. The process id is unknown.
  */
 export const discoveryRecordOf = ({ port, startedAtMs, clock }: DashboardNotice, address: string): DiscoveryRecord => ({
   url: `wss://${address}:${port}/`,

@@ -69,7 +69,7 @@ const headerBytes = 52;
 const messageKeyOffset = headerBytes - 9;
 export const messageTypeOffset = headerBytes - 1;
 
-/** Encodes a datagram. Throws a RangeError with both lengths if the message does not fit. */
+/** Encodes a datagram. If the message does not fit, throws a RangeError that gives its size and the limit. */
 export function encodeDatagram(header: Omit<DatagramHeader, 'type'>, message: Message): Uint8Array {
   const writer = createByteWriter();
   writeHeaderStart(writer, header);

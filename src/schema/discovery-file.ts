@@ -1,7 +1,7 @@
 /**
- * Discovery files. With them, nodes that users start in terminals find the dashboard of their cluster. A discovery file
- * is in the user's runtime folder, and is named after the cluster. Only that user may read the file, since it contains
- * the token that controls the hub.
+ * Discovery files let nodes that users start in terminals find the hub: the dashboard's server, to which nodes report.
+ * Each file is named after its cluster, and is in the user's runtime folder. Only that user may read the file, since it
+ * contains the token that controls the hub.
  */
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { machineClockMs, machineClockName } from './machine-clock.js';
 import { errorReason } from './system-reason.js';
 
 export type DiscoveryRecord = {
-  /** The address of the hub, with the token for viewers. */
+  /** The address of the hub (the dashboard's server), with the token for viewers. */
   readonly url: string;
   readonly controlToken: string;
   /** Process id of the hub. */
@@ -71,8 +71,8 @@ export function findRunningHub(cluster: string): DiscoveryRecord | null {
 }
 
 /**
- * Creates the folder to which discovery files are written (the first of `discoveryFolders`). Throws an error of one
- * sentence if the folder might belong to another user.
+ * Creates the folder to which discovery files are written (the first of `discoveryFolders`). Throws an error with a
+ * one-sentence message if the folder might belong to another user.
  */
 export function prepareDiscoveryFolder(): void {
   const [folder] = discoveryFolders();
@@ -97,8 +97,8 @@ export function discoveryFileStamp({ path }: DiscoveryFile): string | null {
 }
 
 /**
- * Reads a discovery file. Returns null if there is no file. If other users could have read or written the file, returns
- * a sentence that refuses the file.
+ * Reads a discovery file. Returns null if there is no file. Returns an error text if the file is unusable, for example
+ * because other users could have read or written it.
  */
 export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string | null {
   const { folder, path } = file;
@@ -146,7 +146,7 @@ export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   return { name: null, zeroMs: machineClockMs() - (Date.now() - startedAtMs) };
 }
 
-/** Returns the next incarnation of a node without a disk, according to the hub of its cluster. */
+/** Returns the next incarnation of a node without a disk: one above the last that it reported to the dashboard. */
 export function nextIncarnation(cluster: string, node: number): number {
   const starts = findRunningHub(cluster)?.starts?.[node] ?? 0;
   return Number.isSafeInteger(starts) && starts >= 0 && starts < 0xffff_ffff ? starts + 1 : 1;

@@ -50,7 +50,7 @@ const batchBytesMax = utf8BytesPerCodeUnit * batchLengthMax;
 const batch: Encoding<string> = {
   ...textUpTo(batchBytesMax),
   read(reader) {
-    const start = reader.offset + 2; // The text follows its length of two bytes.
+    const start = reader.offset + 2; // Skips the two-byte length prefix.
     const text = readText(reader, batchBytesMax);
     if (faultSoFar(reader) === null) cacheTextDigest(text, reader.bytes, start, reader.offset);
     return text;

@@ -1,6 +1,6 @@
 /**
- * The protocol events of a step. The checker needs only these events, and the trace level `decisions` reports only
- * them.
+ * Extracts the protocol events of a step. They are all that the checker needs, and all that a node reports of its steps
+ * at trace level `decisions`.
  */
 import { type Ballot, type Slot, higherBallot } from '../paxos/ballot.js';
 import { compareBallots } from '../paxos/ballot.js';

@@ -1,4 +1,4 @@
-/** Shapes of faults that come from files and over the control link: rules, partitions, crashes, message keys. */
+/** Schemas that validate faults from files or from other processes: rules, partitions, crashes, message keys. */
 import * as v from 'valibot';
 import { nodeId } from '../paxos/ballot.js';
 import type { HostedMessageType } from '../faults/settings.js';
@@ -65,7 +65,7 @@ const nodeFaultShapes = {
 
 export const nodeFaultEventShapes = Object.values(nodeFaultShapes).map(({ event }) => event);
 
-/** Faults that can come from a preset's plan or from a user, as in `NodeAction`. */
+/** Schemas for the faults in `NodeAction`. A preset can plan these faults, and a user can request them. */
 export const faultActionShapes = [
   v.object({ type: v.literal('loss'), node: v.nullable(node), lossRatio: ratio }),
   v.object({ type: v.literal('partition'), groups: faultGroups }),

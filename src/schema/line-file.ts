@@ -73,7 +73,7 @@ export class LineFile {
   }
 }
 
-/** Returns the reason of an error in words that tell the user what to do. */
+/** Explains why a write failed, in words that tell the user what to do. */
 export function writeErrorReason(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'EEXIST') return 'the file already exists; choose another name';

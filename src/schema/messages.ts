@@ -130,7 +130,7 @@ const codec = createCodec<DatagramMessage>(messageTable);
 /** Returns the type of a message, or null for an unknown code. */
 export const messageTypeOf = (code: number): DatagramMessage['type'] | null => codec.byCode[code]?.type ?? null;
 
-/** Writes the code and the fields of a message. Throws a RangeError if the message could not be read back. */
+/** Writes a message's type code and fields. Throws a RangeError if the message could not be read back. */
 export function writeMessage(writer: ByteWriter, message: Message): void {
   if (message.type === 'json') throw new Error('a message of a hosted program cannot be encoded as a datagram');
   if (isPartOutOfRange(message))
@@ -141,8 +141,8 @@ export function writeMessage(writer: ByteWriter, message: Message): void {
 }
 
 /**
- * Reads a message. Returns null for an unknown code. Never throws. If the reader reports a fault afterwards, ignore the
- * message.
+ * Reads a message. Returns null for an unknown type code. Never throws: malformed bytes are recorded as a fault in
+ * `reader`. The caller must check for a fault, and ignore the message if there is one.
  */
 export function readMessage(reader: ByteReader): DatagramMessage | null {
   const message = codec.byCode[readUint8(reader)]?.read(reader) ?? null;

@@ -1,6 +1,6 @@
 /**
- * The interface of the playground: the user's actions, and the state of the simulated cluster for the screen. Every
- * action is a command of a scenario, so the moves can be saved, and a saved scenario can be played.
+ * The interface of the playground: the user's commands, and the state of the simulated cluster for the screen.
+ * Scenarios use the same commands, so a session can be saved as a scenario and played again.
  */
 
 import type { TraceRecord } from './trace.js';
@@ -97,8 +97,8 @@ export type PlayState = {
   /** The chosen values. There are several only if the protocol is broken. */
   readonly chosenValues: readonly PlayChosenValue[];
   /**
-   * The verdict of the checker. `property` is the most serious violated or endangered property, or empty. `text`
-   * explains the verdict in one sentence.
+   * The verdict of the checker. `property` is the most serious property that the checker found violated, or empty.
+   * `text` explains the verdict in one sentence.
    */
   readonly verdict: {
     /**

@@ -22,7 +22,7 @@ type SchemaShape =
   | { readonly type: 'object'; readonly entries: Readonly<Record<string, SchemaShape>> }
   | { readonly type: 'variant'; readonly key: string; readonly options: readonly SchemaShape[] };
 
-/** The supported checks that may follow a type in a pipe. */
+/** The Valibot actions that a fast check supports, such as `v.integer()` in `v.pipe(v.number(), v.integer())`. */
 type PipeAction =
   | { readonly type: 'integer' }
   | { readonly type: 'min_value' | 'max_value' | 'max_length'; readonly requirement: number }

@@ -2,13 +2,13 @@
 import { getSystemErrorMap } from 'node:util';
 
 /**
- * Returns the reason for a system error without the file or address, for a sentence that already names it. For any
- * other error, returns its message.
+ * Returns the reason for a system error, without the file or address. Use it if your message already names them. Any
+ * other error yields its own message.
  */
 export function errorReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, errno } = error as NodeJS.ErrnoException;
-  if (code === 'EISDIR') return 'it is a folder'; // The system calls this an illegal operation, which would mislead.
+  if (code === 'EISDIR') return 'it is a folder'; // The system's text, "illegal operation", would mislead.
   const words = errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1];
   return words ?? error.message;
 }

@@ -1,6 +1,6 @@
 /**
- * Reduces the reports of a node to its trace level: every step, or only protocol events and counts. Both workers and
- * simulated nodes use this code.
+ * Filters what a node reports, according to its trace level: either every step, or only protocol events and counts.
+ * Both workers and simulated nodes use this code.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import type { Effect, Input } from '../paxos/effect.js';
@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * An event that a real or simulated node reports. Not every step record is a real step: when a dashboard attaches, the
- * node sends its state in a step record.
+ * An event that a real or simulated node reports, other than a step that it took. `StepRecord` is included because a
+ * node sends its current state in that format when a dashboard attaches.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>

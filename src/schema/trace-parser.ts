@@ -46,9 +46,7 @@ function schemaOf(shape: RecordedShape): v.GenericSchema {
 
 type Layouts = { readonly [code: number]: { readonly [name: string]: Encoding<unknown> } };
 
-/**
- * Returns a schema for each type, with its released names. A field is optional if an earlier layout does not have it.
- */
+/** Returns a schema for each type, with the names that recordings use. Fields added later are optional. */
 function schemasOf(kind: 'message' | 'record', table: object): readonly v.GenericSchema[] {
   return Object.entries(table as { readonly [type: string]: Layouts }).map(([type, layoutsByCode]) => {
     const layouts = Object.values(layoutsByCode);

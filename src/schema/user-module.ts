@@ -1,12 +1,12 @@
-/** Loads a module of the user: a state machine or a protocol that the command line names. */
+/** Loads a user's own module: a state machine or a protocol that is named on the command line. */
 import { createRequire } from 'node:module';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../paxos/log/apps/custom.js';
 
 /**
- * Returns the default export of the module. If there is no default export, returns all exports. Throws an Error of one
- * sentence.
+ * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if
+ * the module cannot be loaded.
  */
 export function loadUserModule(file: string): unknown {
   const path = resolve(file);

@@ -1,7 +1,7 @@
 /**
  * Random faults for the phase of a schedule in which only safety matters: kills, restarts, wiped disks, pauses, lossy
- * nodes, cut links, partitions, proposals and new decrees. The seed determines all of them, and each fault ends by
- * itself.
+ * nodes, cut links and partitions. Each fault ends by itself. Extra proposals and new decrees are mixed in with the
+ * faults. The seed determines every choice.
  */
 import { type Decree, decreeNumber, type NodeId } from '../paxos/ballot.js';
 import { majorityQuorums } from '../paxos/quorum.js';

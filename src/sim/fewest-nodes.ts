@@ -59,7 +59,7 @@ export function stopNodesExcept(faultContext: FaultContext, random: Random, stop
   const end = world.nowMs() + Math.max(restartDelayMaxMs, faultContext.profile.restartDelayMaxMs);
   world.runUntil(() => false, { atMs: end, events: world.eventCount() + eventsMax });
   for (const node of survivors) if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
-  // Some of these nodes may run again, since an earlier random fault may have scheduled a restart.
+  // An earlier random fault may have scheduled a restart, so some nodes in `gone` may be running again.
   for (const node of gone) if (!isDown(world.nodes, node)) world.act({ type: 'kill', node });
 }
 

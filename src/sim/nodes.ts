@@ -53,7 +53,7 @@ export type WorldOptions = {
   readonly seed: number;
   readonly onRecord: (record: TraceRecord) => void;
   readonly createMachine: (options: MachineOptions) => Machine;
-  /** The form in which datagrams are delivered. The default is 'handed-on'. */
+  /** Whether datagrams are delivered as encoded 'bytes', or as objects ('handed-on', the default). */
   readonly wireFormat?: WireFormat;
   /** Whether a message of a node to itself is sent over the network like all others. `SharedSettings` explains this. */
   readonly isSentToSelf?: (message: Message) => boolean;
@@ -96,8 +96,8 @@ export type SimulatedNodes = {
   readonly trace: TraceWriter;
   readonly sharedSettings: SharedSettings;
   /**
-   * Nodes by process key. The first process of a node has the node's id as its key. Functions in this file that take a
-   * node also take the key of a second process.
+   * Nodes by process key. The key is normally the node's id. A node that is started twice has a second process with a
+   * key of its own, and functions in this file accept that key wherever they take a node.
    */
   readonly byProcessKey: Map<NodeId, SimulatedNode>;
   /** The second processes of nodes that were started twice. */

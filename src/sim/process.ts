@@ -48,9 +48,9 @@ export type Datagram = {
  */
 export type DeliveryFault = { readonly fate: DeliveryFaultRecord['fate']; readonly delayMs: number };
 /**
- * The form in which datagrams are delivered: as the bytes that workers send, or as objects. Objects halve the time of a
- * simulation. The trace is the same in both cases. To prove this, a seed that runs twice uses each form once, and both
- * traces are compared.
+ * The form in which datagrams are delivered: as the bytes that workers send, or as objects ('handed-on'). Objects halve
+ * the time of a simulation, and give the same trace. To prove this, a repeated seed runs once with bytes and once with
+ * objects, and the two traces are compared.
  */
 export type WireFormat = 'bytes' | 'handed-on';
 
@@ -107,7 +107,7 @@ export type SimulatedProcess = {
   receive(datagram: Datagram, fate: DeliveryFault | null): void;
   /** Releases one copy of a held message. Returns false if there is none. */
   release(key: MessageKey, how: ReleaseAction): boolean;
-  /** Plans a crash, and replaces any crash that was planned before. Only messages after this call count. */
+  /** Plans a crash, replacing any earlier plan. The count up to `crash.nth` starts with the next message. */
   planCrash(crash: Crash | null): void;
   /** Reports the counters if they are due. */
   reportCounts(): void;
@@ -179,8 +179,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
 }
 
 /**
- * Receives a datagram with the same steps as a worker: decodes the header, checks whether to refuse the datagram,
- * applies any fault, and only then decodes the message.
+ * Receives a datagram the way a worker does: decodes the header, checks whether to refuse the datagram, applies any
+ * fault, and only then decodes the message.
  */
 function receiveDatagram(
   sharedSettings: SharedSettings,
@@ -248,7 +248,7 @@ function recordRefusedDatagram(
   runner.observe({ kind: 'refused', reason, bytes: datagramSize(datagram), address, message: key, datagrams: 1 });
 }
 
-/** Returns the size of the encoded datagram, also if it travels as an object. */
+/** Returns the size of the encoded datagram, even if it travels as an object. */
 const datagramSize = ({ bytes, header, message }: Datagram): number =>
   (bytes ?? encodeDatagram(header, message)).length;
 
@@ -288,8 +288,8 @@ export type TraceWriter = {
 };
 
 /**
- * Creates the most frequent records field by field. Copying their fields with the spread operator took a fifth of the
- * simulation's time.
+ * Creates the trace writer. For the most common records, it lists each field explicitly: copying the fields with the
+ * spread operator took a fifth of the simulation's time.
  */
 export function createTraceWriter(nowMs: () => number, onRecord: (record: TraceRecord) => void): TraceWriter {
   let supervisorSequence = 0;

@@ -12,11 +12,11 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly SingleDecreeFaultName[];
   /** The nodes that the faults hit. Null: any node, but proposers and acceptors more often than others. */
   readonly victims: 'proposers' | 'acceptors' | null;
-  /** In one of `runsPerQuorumLoss` schedules, the faults may take away the quorum. */
+  /** One schedule in this many lets the faults take away the quorum. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Random faults open a new decree only while there are fewer decrees than this. A long schedule can still have more,
-   * since it also opens a decree for each phase of faults.
+   * The random action 'decree' opens a new decree only while there are fewer than this. A long schedule can still have
+   * more, since it also opens one each time that the faults begin again.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -38,7 +38,7 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Possible values for the maximum delay of a message that no fault affects. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /** In one of `runsPerDistantNodes` schedules, all nodes are far apart and every message is slow. 0 means never. */
+  /** One schedule in this many puts all nodes far apart, so that every message is slow. 0 means never. */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

@@ -29,7 +29,7 @@ export type SeedRunOptions = {
   readonly onRecord: (record: TraceRecord) => void;
   readonly profile?: SingleDecreeFaultProfile;
   readonly logProfile?: LogFaultProfile;
-  /** When a preset runs as written, the run lasts at least until this time, even if its outcome is known earlier. */
+  /** The run lasts at least until this time, even if its outcome is known earlier. Only `runPreset` uses this. */
   readonly untilMs?: number;
 };
 
@@ -39,13 +39,13 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /** Whether the expectation held. With random faults: whether everything was decided after the faults. */
+  /** Whether `preset.expect` was met. With random faults: whether everything was decided after the faults. */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
   /**
-   * Results of the checks on the learners' output (see course-checks.ts). Present only for an atomic broadcast whose
-   * preset ran as written.
+   * Results of the checks on the learners' output (see course-checks.ts). Present only for an atomic broadcast that ran
+   * with its preset's own faults (`runPreset`), not with random ones.
    */
   readonly checks?: readonly LearnerOutputCheck[];
   /** Hash of the trace; null if `isHashed` is false. */
@@ -67,8 +67,8 @@ export const singleDecreeEventsMin = 2_000;
  */
 const logEventsMin = 600;
 /**
- * Minimum number of events in a schedule of a broadcast. It is higher, since a datagram to a group is one event at
- * every receiver.
+ * Minimum number of events in a schedule of a broadcast. It is higher than for a log, since a datagram to a group is
+ * one event at every receiver.
  */
 const broadcastEventsMin = 3_000;
 const eventsMax = 1_000_000;
@@ -135,7 +135,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   return { state: 'held', text };
 }
 
-/** Runs a random walk with the full checker, which also reports what follows from the first violation. */
+/** Runs a random walk with the full checker. The walk continues after a violation, to show the consequences too. */
 export function runJudgedWalk({ onRecord, ...options }: SeedRunOptions, parts = allDetails): SeedResult {
   const recordConsumer = new TraceJudge(parts, onRecord);
   const walk = runRandomWalk({
@@ -191,8 +191,8 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Returns the verdict of a walk. The full checker cannot judge a walk in which a node was started twice. Then the
- * verdict consists of the violation that the fast check found.
+ * Returns the verdict of a walk. If a node was started twice, the full checker cannot judge the walk, so the verdict
+ * contains only the violation that `QuickChecker` found.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -280,8 +280,8 @@ const hashPrimes = [0x01000193, 0x85ebca6b] as const;
 const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6, list: 7, object: 8, end: 9 } as const;
 
 /**
- * FNV-1a in two lanes. The hash covers all field names and values as a recording would store them. Hashing the fields
- * directly is twice as fast as converting each record to JSON first.
+ * Two 32-bit FNV-1a hashes with different constants, joined into 64 bits. They cover all field names and values as a
+ * recording would store them. Hashing the fields directly is twice as fast as converting each record to JSON first.
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();

@@ -1,4 +1,4 @@
-/** Runs one of many seeds, a second time if requested, and adds up the results. */
+/** Runs single seeds and adds up their results. A seed can be repeated to check that it is deterministic. */
 import type { TraceRecord } from '../schema/trace.js';
 import type { SeedRunOptions } from './run-seed.js';
 import { hashRandomRun, runJudgedWalk, runQuickWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';
@@ -14,7 +14,7 @@ export type SeedFailure = {
 export type SeedsReport = {
   readonly seeds: number;
   readonly events: number;
-  /** Number of events of the shortest seed; null before the first one. */
+  /** The fewest events that any seed produced; null if no seed has run yet. */
   readonly fewestEvents: number | null;
   readonly decrees: number;
   readonly repeated: number;

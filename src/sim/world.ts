@@ -1,6 +1,6 @@
 /**
- * A simulated cluster in virtual time: the machines and node runners of real workers, with messages, timers and disks
- * in one event queue. The same preset, seed and calls give the same trace, record for record, on any machine.
+ * A simulated cluster in virtual time. It runs the same protocol code and node runners as real workers, with messages,
+ * timers and disks in one event queue. The same preset, seed and calls give an identical trace on any computer.
  */
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import type { Timer } from '../paxos/effect.js';
@@ -161,8 +161,8 @@ function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs:
 }
 
 /**
- * Decides at random whether a datagram is lost or delayed, and schedules its arrival. Even a lost datagram arrives,
- * since its receiver records the loss.
+ * Decides at random whether a datagram is lost or delayed, and schedules its arrival. A lost datagram is scheduled too,
+ * marked as lost, since the receiver is the one that records the loss.
  */
 function scheduleDelivery(
   heap: Heap<DueEvent>,

@@ -1,4 +1,4 @@
-/** Lists the milestones of a branch, each with its time, from the point at which the branch diverged. */
+/** Lists the main events of a rewound run, with their times, from the point where it left the original run. */
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
 import { formatSeconds } from '../views/words.js';
 import type { RecordFeed } from './feed.js';

@@ -18,7 +18,7 @@ const clusterStateEventsMax = 10_000;
 
 type DecreeIndexEntry = {
   readonly event: number;
-  /** The highest decree or slot that was opened before this event. */
+  /** The highest decree that had begun before this event. In a log, the highest slot that was proposed. */
   readonly highestDecree: number;
   /** The last event of each process before this event. */
   readonly lastEventsOfProcesses: readonly number[];
@@ -62,8 +62,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event at which to start reading the history of a decree. The start lies `marksBefore` index entries
-   * before the decree was opened. If `decree` is null, the start is early enough for all recent decrees.
+   * Returns the event at which to start reading a decree's history. Finds the last index entry before the decree began,
+   * and goes back `marksBefore` more entries. If `decree` is null, the start is early enough for all recent decrees.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -78,16 +78,17 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the earlier events that a caller needs if it reads the run only after `begin`. These are the changes of the
-   * cluster's state, and the last event of each running process. The last events are stored only in index entries, so
-   * they are missing unless an entry is at `begin`.
+   * Returns the events up to `begin` that a caller still needs if it skips that part of the run:
+   * - every change of the cluster's state
+   * - the latest event of each running process, but only if `begin` is a result of `indexedEventBefore`, since only
+   *   index entries store these events
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
     return [...new Set([...lasting, ...(this.#entryAt(begin)?.lastEventsOfProcesses ?? [])])].sort((a, b) => a - b);
   }
 
-  /** Returns the event that opened the decree that was current at `event`. The result is 0 for the first decree. */
+  /** Finds the decree that was current at `event`, and returns the event at which it began: 0 for the first decree. */
   decreeOpeningEvent(event: number): number {
     return this.#openings.findLast((each) => each <= event) ?? 0;
   }
@@ -130,8 +131,10 @@ function highestDecreeIn(record: TraceRecord): number {
   return top;
 }
 
-// Milestones: a new leader, the first START, phase 2, pre-emptions, the first report of a decision, ends of processes,
-// and changes of faults and decrees. For a log: campaigns, new leaders, membership changes and installed snapshots.
+// Milestones are the events that users can jump between.
+// - Single decrees: a new leader, an election's first START message, the start of phase 2, a pre-emption, the first
+//   report of a decision, a process exit, a change of the fault settings, and a new decree.
+// - In a log: campaigns, new leaders, membership changes and installed snapshots.
 
 export class Milestones {
   /** The latest election whose START message is known. */

@@ -1,4 +1,4 @@
-/** Finds what the evidence of a violation is about: its decree, its nodes, and the replies of its quorums. */
+/** Finds the decree, the nodes and the quorum replies that are involved in a violation. */
 import type { Violation } from '../checker/verdict.js';
 import { type Decree, decreeNumber, isSameBallot, type NodeId } from '../paxos/ballot.js';
 import type { Message } from '../paxos/message.js';
@@ -12,13 +12,13 @@ export function decreeNamedBy({ text, evidence }: Violation): Decree | null {
   return digits === undefined ? null : decreeNumber(Number(digits));
 }
 
-/** Returns the decree of the message that a step received. Returns null unless it is about exactly one. */
+/** Returns the decree of the message that a step received, or null if it covers no decree or several. */
 export function onlyDecreeOf({ input }: StepRecord): Decree | null {
   const range = input.type === 'message' ? decreeRangeOf(input.message) : null;
   return range?.count === 1 ? decreeNumber(range.first) : null;
 }
 
-/** Returns the nodes whose labels occur in a sentence. A ballot such as "2.p1" does not name its node. */
+/** Returns the nodes whose labels occur in a sentence. The "p1" in a ballot such as "2.p1" does not count. */
 export function nodesNamedIn(text: string, { nodes }: ClusterView): readonly NodeId[] {
   const words = new Set(text.split(/[\s,:;()]+/));
   return [...nodes.values()].filter(({ label }) => words.has(label)).map(({ node }) => node);
@@ -27,15 +27,21 @@ export function nodesNamedIn(text: string, { nodes }: ClusterView): readonly Nod
 const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
-/** Whether a leader proposes because of a request. That request says nothing about whether the proposal is safe. */
+/**
+ * Whether a leader proposes because of a client's request. That request is left out of a violation's evidence, since it
+ * says nothing about whether the proposal is safe.
+ */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&
   (input.message.type === 'submit' || input.message.type === 'client-request') &&
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Returns a test for the steps that make up the quorum behind `step`. If `step` votes, these steps send a vote in the
- * same ballot. If it proposes, they send a promise for its ballot. Returns null if `step` does neither.
+ * Returns a predicate that finds the records of the quorum replies related to `step`:
+ * - If `step` sends a vote, it matches the records that send a vote in the same ballot.
+ * - If `step` proposes, it matches the records that send a promise for its ballot.
+ *
+ * Returns null for any other step.
  */
 export function quorumReplyTest(step: StepRecord, decree: Decree): ((record: StepRecord) => boolean) | null {
   const ballotsSent = ({ effects }: StepRecord, types: readonly Message['type'][]) =>

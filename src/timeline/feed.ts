@@ -50,8 +50,8 @@ export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOption
 };
 
 /**
- * Returns the options for a long recording. The checkpoints are far apart, since each one delays the reading by a few
- * milliseconds.
+ * Returns the options for a long recording. The checkpoints are far apart, since each one adds a few milliseconds to
+ * the loading time.
  */
 export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions => ({
   ...feedOptionsByKind.recorded,
@@ -220,7 +220,7 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Releasing after every record, not every batch, makes the order independent of the size of the batches.
+      // Due records leave the reorder buffer after every record, so that their order does not depend on batch sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);
@@ -274,7 +274,7 @@ export class ReorderBuffer {
   #held: TraceRecord[] = [];
   #newestAtMs = 0;
   #windowMs = windowMinMs;
-  /** Time of the newest record at the last release. */
+  /** The value of `#newestAtMs` when `takeReady` last released records. */
   #takenAtMs = Number.NEGATIVE_INFINITY;
 
   get isEmpty(): boolean {

@@ -88,7 +88,7 @@ export class DiskRecords implements PastRecords {
   readonly #latestMs: number[] = [];
   #total = 0;
   #pages: readonly RecordPage[] = [];
-  /** The records that were last read ahead for a single event. */
+  /** Cache for `singleRecordAt`: the record that it last read from the file, and those that follow. */
   #readAhead: { readonly from: number; readonly records: readonly TraceRecord[] } = { from: 0, records: [] };
 
   constructor(
@@ -140,8 +140,8 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads a page. The records of several nodes are slightly out of order in the file, so a slightly longer range of the
-   * file is read.
+   * Reads a page. Records of different nodes are slightly out of order in the file, so the range that is read may also
+   * contain records of neighbouring pages.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -163,7 +163,7 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts. A verdict is not stored again if only its pending records have changed. */
+  /** The verdicts. A verdict is not stored again if only `pending` or `pendingSinceMs` has changed. */
   #changes: VerdictChange[] = [];
   /**
    * Three parallel arrays: an event, the number of pending records at this event, and the time of the oldest pending
@@ -231,7 +231,7 @@ export type FoldedViews = {
 
 export type Checkpoint = {
   readonly event: number;
-  /** Returns independent copies of the views, which can continue from here. */
+  /** Returns independent copies of the views as of this event, ready to process the records after it. */
   restoreViews(): FoldedViews;
   /** Returns an empty event log for the events after this one. */
   eventLog(): EventLog;
@@ -257,7 +257,7 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 
 /**
  * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. Each list has thousands of
- * rows. Checkpoints that are close together can share rows in memory, but checkpoints that are far apart cannot.
+ * rows, and checkpoints that are far apart share none of them, so they would take too much memory.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -120,7 +120,7 @@ export class Timeline {
   #firstLineId = 0;
   #violations = 0;
 
-  /** Creates the timeline. The views must have the newest state of the run. */
+  /** Creates the timeline. The views in `folds` must be those that hold the newest state of the run. */
   constructor(
     folds: Omit<FoldedViews, 'blockedReason'> & { readonly judge: Judge },
     { recordsMax, checkpointSpacing, recordStore = null, decreeIndexSpacing, hasPastLists = true }: TimelineOptions,
@@ -180,8 +180,8 @@ export class Timeline {
     // The screen highlights what `event` changed. So the replay must include `event`, and starts at an earlier
     // checkpoint.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // An extra checkpoint holds thousands of rows. So the extra checkpoints are dropped as soon as a request does not
-    // start from any of them.
+    // `#nearCheckpoints` speed up stepping around one event, but each holds thousands of list rows. So they are dropped
+    // as soon as the user moves to an event that none of them helps with.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -220,17 +220,17 @@ export class Timeline {
     return this.#milestoneEvents[before] ?? null;
   }
 
-  /** Returns the last event up to this time of the run, even if some events were reported late. */
+  /** Returns the event just before the first one that is later than `atMs`. Late reports after that one are ignored. */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
     return later === null ? this.total : later - 1;
   }
 
   /**
-   * Returns the events that prove a violation (`proof`), and the earlier events that led to them (`senders`).
-   * - If a proof event receives a message, `senders` has the event that sent this message.
-   * - If a proof event gives a client its result, `senders` also has the event of the client's request.
-   * - If the evidence names a quorum, `senders` also has the votes or promises of its members.
+   * Returns the events that prove a violation (`proof`). `senders` has the earlier events that led to them:
+   * - for a received message, the event that sent it
+   * - for a result that a client got, the client's request
+   * - for a quorum that the evidence names, the votes or promises of its members
    *
    * Events that the timeline has dropped are left out.
    */
@@ -262,7 +262,7 @@ export class Timeline {
     return { proof, texts, senders, nodes: [...new Set(nodes)], decree };
   }
 
-  /** Returns for each of the nodes the first event up to `last` in which it sent the reply. */
+  /** Returns the event at which each node first sent a matching reply. Events after `last` are not searched. */
   #quorumEvents(isReply: ((record: StepRecord) => boolean) | null, nodes: readonly NodeId[], last: number): number[] {
     if (isReply === null || nodes.length === 0) return [];
     const events = new Map<NodeId, number>();
@@ -292,7 +292,7 @@ export class Timeline {
     return null;
   }
 
-  /** Returns the event of a record. The search goes backwards from `last`. */
+  /** Returns the event number of a record. The search goes backwards from `last`. */
   #eventOfRecord(
     { node, incarnation, sequence }: { readonly node: NodeId | null; incarnation: number; sequence: number },
     last: number,
@@ -321,7 +321,7 @@ export class Timeline {
     return this.#checkpointBefore(Math.max(this.discarded, event - 1)).event;
   }
 
-  /** Yields the log lines between two events, event by event. They are computed again. */
+  /** Replays the records between two events, and yields the log lines of each. */
   *linesBetween(begin: number, end: number): Generator<readonly EventLogLine[]> {
     const start = this.#checkpointBefore(begin);
     const chronicle = start.eventLog();
@@ -367,11 +367,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the records up to `event` that explain a decree. If `decree` is null, they explain the latest decrees.
+   * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
    *
-   * Reading starts `marks` index entries (see `DecreeIndex`) before the decree was opened. At most 2 * `eventsMax`
-   * records are read; `isComplete` is false if some had to be left out. The result also includes the older records that
-   * these records depend on.
+   * The range begins before the decree did; `marks` sets the margin, in entries of the `DecreeIndex`. The range has at
+   * most 2 * `eventsMax` records, and `isComplete` is false if it had to be cut. The result also includes older records
+   * that the range depends on.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -380,8 +380,8 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If the range has too many events, it is cut. For one decree, its oldest events are kept. For the latest decrees
-    // (`decree` is null), its newest events are kept.
+    // If the range has too many events, it is cut. For one decree, we keep the oldest events. For the latest decrees
+    // (`decree` is null), we keep the newest.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

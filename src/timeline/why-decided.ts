@@ -22,7 +22,7 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * Reading starts this many entries of the `DecreeIndex` before a decree: 1 on the first try, 12 on the second.
+ * How far to look back before a decree began, in entries of the `DecreeIndex`: 1 on the first try, 12 on the second.
  * The second try is needed if records are missing, for example because a value waited long to be proposed.
  */
 const lookBackIndexEntries = [1, 12] as const;

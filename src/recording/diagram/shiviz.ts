@@ -2,8 +2,8 @@
  * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
  * The second line is for a delimiter between executions. It is empty, because the log has only one execution.
  *
- * Vector clocks are computed from the causes in the trace. The clocks count only events in the log, but causes may lead
- * through events that the log omits.
+ * Vector clocks are computed from the causes in the trace. An event that the log omits does not advance a clock, but
+ * its messages still pass the clock on.
  */
 import { CausalOrder } from '../../checker/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';

@@ -10,7 +10,7 @@ import { messageKeyText, sentCopiesOf } from '../../views/step.js';
 import type { Arrow } from './diagram.js';
 import { type Mark, markOfProcess, marksOfStep } from './marks.js';
 
-/** A row has the copies of one message, and below them the marks that they caused. Or it has only a note. */
+/** A row has one message's arrows, one per receiver, and below them boxes with their effects. Or it has only a note. */
 export type SlideRow = {
   readonly arrows: SlideArrow[];
   readonly boxes: { readonly node: NodeId; readonly marks: readonly Mark[] }[];
@@ -29,9 +29,11 @@ type Sent = Pick<Arrow, 'from' | 'to' | 'message'> & { readonly sender?: StepRec
 const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', unseen: ' (in flight)' } as const;
 
 /**
- * Returns the rows for the records after the event number `after`. A message appears where it arrives or is lost.
- * Requests and the messages of the last step appear at the bottom if they are still in flight. Resends, answers beyond
- * a quorum and routine messages are left out, unless they have an effect or belong to the last event.
+ * Returns the rows for the records after the event number `after`.
+ * - A message appears where it arrives or is lost.
+ * - A message still in flight appears at the bottom, if it is a request or was sent in the last step.
+ * - Resends, replies beyond a quorum and routine messages are left out, unless they have an effect, led to the last
+ *   record, or were sent in it.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -90,7 +92,7 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   return rows;
 }
 
-/** Only the turning points of the latest record are read, so this limit is small. */
+/** A small limit is enough, since we only ask whether the latest record made a value chosen. */
 const turningPointsMax = 20;
 
 function sentMessagesOf(records: readonly TraceRecord[]): ReadonlyMap<string, Sent> {
@@ -108,7 +110,10 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
   return message.type === 'replica-status' ? 'answer to the heartbeat' : messageWords(message, ballotText);
 }
 
-/** Adds the arrow to the last row with the same label, unless that would put it above an earlier event of a node. */
+/**
+ * Adds the arrow to the last row with the same label. Starts a new row instead if the arrow would appear above an
+ * earlier event of its sender or receiver.
+ */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);
   const same = rows[at];

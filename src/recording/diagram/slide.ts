@@ -1,6 +1,6 @@
 /**
- * Draws a slide of 16:9 as SVG. The type has the same size on every slide. Arrows are horizontal and each message has a
- * row of its own, so labels never overlap.
+ * Draws a 16:9 slide as SVG. The font size is the same on every slide. Arrows are horizontal and each message has a row
+ * of its own, so labels never overlap.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
@@ -76,7 +76,7 @@ function lifelineElement(nodes: readonly NodeId[], slide: Slide, nodeX: NodeX, c
   ].join('');
 }
 
-/** Draws the rows. If they do not all fit, the earliest are left out, since a step is about its last events. */
+/** Draws the rows. If they do not all fit, the earliest are left out, since the last ones make the slide's point. */
 function rowElements(rows: readonly SlideRow[], nodeX: NodeX): readonly string[] {
   const drawn = rows.map((row) => drawRow(row, nodeX));
   let free = drawn.reduce((rest, row) => rest - row.height, rowsBottom - rowsTop);
@@ -145,7 +145,7 @@ function labelElement(label: string, middle: number, fill: string): string {
   return textElement({ class: 'label', x: Math.max(half, Math.min(width - half, middle)), y: 22, fill }, text);
 }
 
-/** Estimates the width of a text in the type of a slide. */
+/** Estimates the width of a text in the slide's font. */
 const widthOf = (text: string): number => textWidthOf(text) * 1.8;
 
 /** Breaks a text between words. The last line is cut if the text needs more than `linesMax` lines. */

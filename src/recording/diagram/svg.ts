@@ -322,7 +322,7 @@ function boxElements({ moments, arrows }: Diagram, layout: SvgLayout): readonly 
   return moments.flatMap(({ node, marks }, index) => {
     const at = { x: layout.nodeX(node), y: layout.momentY(index) };
     if (marks.length > 0) return [boxElement(marks, at.x, at.y)];
-    // If the moment only marks the loss of a message, the node itself did nothing. So its lifeline gets no dot.
+    // A node gets a dot where it sent or received a message, but not where a message to it was lost.
     return touched.has(index) ? [element('circle', { cx: at.x, cy: at.y, r: 2.5, fill: colours.ink })] : [];
   });
 }

@@ -1,7 +1,7 @@
 /**
- * Tracks which acceptors have persisted the active configuration. So a schedule knows which acceptors it may stop or
- * wipe while a quorum remains. After an acceptor has lost its disk, it counts again only if a new active configuration
- * contains it.
+ * Tracks which acceptors have persisted the active configuration, so that a schedule can stop or wipe acceptors without
+ * losing the quorum. An acceptor that has lost its disk counts towards the quorum again only once a new active
+ * configuration contains it.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isSameConfiguration, noDisk } from '../../paxos/broadcast/configurations.js';

@@ -78,7 +78,7 @@ const logWorldOptions = (
   checkedProperties,
 });
 
-// The shipped core with the given bugs.
+// The real protocol code, with the given bugs switched on.
 
 function coreWithBugs(named: readonly BugName[]): SingleDecreeFunctions {
   const bugs = bugsOf(named);

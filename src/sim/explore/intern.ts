@@ -149,8 +149,8 @@ export function createPairMap(): PairMap {
   };
 }
 
-// Maps vectors of numbers, all of one length, to items. Every step of the search does a lookup, so a vector is never
-// converted into text.
+// Maps vectors of numbers, all of one length, to items. A `Map` would need string keys, and building those is too slow
+// for a lookup in every step of the search.
 
 export type VectorMap<Item> = {
   get(key: Int32Array): Item | undefined;

@@ -30,7 +30,7 @@ import {
 
 type NodeState = {
   readonly id: NodeId;
-  /** The node in this state. It never takes a step itself, since each step works on a copy. */
+  /** The node's data in this state. It is never modified: each step works on a copy. */
   readonly node: SingleDecreeNode;
   /** Timers that may still fire within the bounds. */
   readonly timers: readonly Timer[];
@@ -39,9 +39,9 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. `key` is the same for equivalent disks. Two disks are equivalent if they restart the node into
- * the same state, and show the checker the same ballots. They stay equivalent when the same records are appended to
- * both, since a node restores its records one by one. If the bounds allow no crash, the key is empty.
+ * The disk of a node. Two disks have the same `key` if a restart from either gives the same node state, and the checker
+ * finds the same durable ballots on both. Appending the same records to both keeps their keys equal, since a node
+ * restores its records one by one. If the bounds allow no crash, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -58,7 +58,7 @@ export type NodeOutcome = {
   readonly findings: readonly Finding[];
   /** Whether the step exceeds the bounds, so that it is not taken. */
   readonly isOutOfBounds: boolean;
-  /** Whether the node wrote something, so that it may crash after the sync and before it sends anything. */
+  /** Whether the node wrote to disk. If so, the search also tries a crash after the sync, before anything is sent. */
   readonly hasPersisted: boolean;
 };
 

@@ -1,7 +1,7 @@
 /**
- * Copies the state of a role, renames its acceptors, and computes a key that is equal for equal states. A role is plain
- * data, so these functions also handle fields that are added later. This file names only the fields that these
- * functions must ignore.
+ * Copies the state of a role, renames its acceptors for symmetry reduction, and computes a key that is equal for equal
+ * states. These functions traverse any plain data, so a new field in a role needs no change here, unless the field must
+ * be ignored.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeNode } from '../../paxos/single/machine.js';

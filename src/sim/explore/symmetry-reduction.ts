@@ -2,9 +2,9 @@
  * Symmetry reduction: states that differ only in the order of the acceptors count as one state. To compare states, the
  * acceptors of each state are sorted, and the rest of the state is updated with their new ids.
  *
- * The sort key of an acceptor has two parts. One is its column: its state, and the messages to and from it. The other
- * is where it appears in the sets that proposers and learners keep, such as the set of acceptors that have promised. If
- * two acceptors have equal keys, their order makes no difference.
+ * Acceptors are sorted by two things. If both are equal for two acceptors, their order makes no difference:
+ * - the acceptor's own state, with the messages to and from it (its "column")
+ * - where it appears in the sets that proposers and learners keep, such as the set of acceptors that have promised
  *
  * This file also computes the fingerprint of a state.
  */

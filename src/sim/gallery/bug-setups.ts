@@ -135,7 +135,7 @@ const defaultSetup: SingleDecreeBugSetup = {
 };
 const manyProposers = { proposers: 4, clients: 4 };
 
-/** Like `lossyPhases`, but nodes also crash. No `accepted` message is lost to a fixed rule, so some ballots succeed. */
+/** Like `lossyPhases`, but nodes also crash. `fixedRules` drops no `accepted` messages, so some ballots succeed. */
 const lossyAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
   faultsMax: 8,
@@ -217,7 +217,7 @@ const defaultLogSetup: LogBugSetup = {
   logProfile: defaultLogProfile,
 };
 
-/** Leaders change while slots are in flight: many of them crash, or are isolated for a while. */
+/** Leaders often crash or are isolated for a while, so the leader changes while slots are in flight. */
 const changingLeaders: LogFaultProfile = {
   ...defaultLogProfile,
   victims: 'leader',

@@ -83,7 +83,7 @@ export function injectLogFault(logFaultContext: LogFaultContext): void {
   }
 }
 
-/** Lets a running client request one more operation of its workload. Large values are requested several at a time. */
+/** Makes a running client request one more operation from its workload, or a burst of writes with large values. */
 export function proposeOperation(logFaultContext: LogFaultContext): void {
   const client = drawClient(logFaultContext);
   if (client === null || logFaultContext.operations.length === 0) return;
@@ -220,7 +220,7 @@ type LogFaultName =
   | 'mute'
   /** Partition the replicas. Clients reach both sides. */
   | 'partition'
-  /** Partition replicas and clients. */
+  /** Partition all nodes, so that each client reaches only the replicas on its side. */
   | 'split'
   /** Plan a crash at a chosen point. */
   | 'crash'
@@ -246,7 +246,7 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly runsPerHighLoad: number;
   /** One in `runsPerPermanentFault` schedules has permanent faults after the cluster has healed. 0 means never. */
   readonly runsPerPermanentFault: number;
-  /** One in `runsPerMinimalQuorum` schedules ends with only as many nodes as the quorums need. 0 means never. */
+  /** One schedule in this many ends with just enough nodes running to form the quorums. 0 means never. */
   readonly runsPerMinimalQuorum: number;
   /** Whether some nodes may stay down after the cluster has healed, as long as quorums remain. */
   readonly canLeaveNodesDown: boolean;

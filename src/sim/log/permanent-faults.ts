@@ -49,9 +49,9 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Pauses the leader, and stops as many members as can be spared. When the leader resumes, two kinds of messages may
- * wait in its socket: replies of the stopped members, and a request to remove one more member. Call this function only
- * when every earlier request is answered.
+ * Pauses the leader, and cuts off as many members as the quorums can spare. A client then asks to remove one more
+ * member. So when the leader resumes, its socket may hold both this request and old replies from the lost members. Call
+ * this function only when every earlier request is answered.
  */
 export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, preset } = logFaultContext;
@@ -245,8 +245,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
 // new requests, including the request to remove the stopped members.
 
 /**
- * Chooses at random the nodes that survive the final phase. Returns null if no node can be spared. Also returns null if
- * a client's workload contains a membership change, since that change might wait forever for a stopped node to join.
+ * Chooses at random the nodes that survive the final phase. Returns null if the cluster needs every node. Also returns
+ * null if a client's workload contains a membership change, which might wait forever for a stopped node to join.
  */
 export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {
   const { world, progress, nodes, logSettings, operations } = logFaultContext;
@@ -259,7 +259,7 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // Nodes that are not members stop as well, but sometimes one of them stays.
+    // A replica that is not a member is stopped only half of the time.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
     const isSpared =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&

@@ -24,7 +24,7 @@ const startDelayMaxMs = 200;
 const outstandingRequestsMax = 4;
 const commandBytesMax = 64;
 
-/** Returns the small copy. It leaves out the faults of the preset, since random schedules choose their own faults. */
+/** Returns a scaled-down copy of the preset, without its faults, since random schedules choose their own. */
 export function smallPresetOf(preset: Preset): Preset {
   const { clients, names } = preset.configuration;
   const small = smallLogSettings(logSettingsOf(preset.configuration));
@@ -66,8 +66,8 @@ function smallClientPlan(plan: ClientPlan, share: number): ClientPlan {
 }
 
 /**
- * Drops the lanes above the limit, and shortens the others. A lane is a list of operations that a client sends one
- * after the other.
+ * Shrinks a workload to at most `share` operations, by dropping some lanes and shortening the others. A lane is a list
+ * of operations that a client sends one after the other.
  */
 function smallWorkload(workload: Workload, share: number): Workload {
   if (workload.type === 'load') {

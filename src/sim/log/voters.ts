@@ -61,7 +61,7 @@ export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): 
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
   // Only replicas that already know the members count towards the quorums. If too few of them were left, the log would
-  // stall, since the first replica cannot bootstrap the log a second time.
+  // stall: the replica that created the log at startup cannot create it a second time.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 

@@ -306,8 +306,8 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict of the playground, which is normally the verdict of `judge`. After a forged message, `judge` is
- * stuck, and the checker `lenient` is used instead (see `lenientJudge`).
+ * Returns the verdict of the playground, which is normally the verdict of `judge`. After a forged message, `judge`
+ * waits forever for the step that sent it, so the checker `lenient` is used instead (see `lenientJudge`).
  *
  * The verdict is then 'violated' only if an acceptor broke its own rules. Any other violation gives 'unknown', since
  * the forged message may have caused it.
@@ -431,7 +431,7 @@ function isTimerObsolete(node: NodeId, timer: Timer, ballotStatus: VotingStatus)
   }
 }
 
-// A row for each node: what it promised, accepted and knows, and what it counts as a proposer.
+// A row for each node: what it has promised, accepted and learned, and for a proposer, the progress of its ballot.
 
 function playNodesOf(cluster: ScenarioCluster, ballotStatus: VotingStatus): readonly PlayNode[] {
   return [...ballotStatus.clusterView.nodes.values()].map((node) => playNodeOf(node, cluster, ballotStatus));

@@ -17,7 +17,7 @@ import { secondProcessKey } from '../nodes.js';
 /** The seed of every scenario, so that its disks always have the same ids. */
 export const scenarioSeed = 0;
 
-/** Returns the id of the n-th disk of a node, from 1. "a2#2" is acceptor 2 with its second disk. */
+/** Returns the id of a node's n-th disk. The first disk has n = 1. "a2#2" is acceptor 2 with its second disk. */
 export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSeed, node + 1, nth - 1);
 
 /** A node's first nine disks are named by number, as in "a2#3". Any other disk is named by a prefix of its id. */
@@ -51,7 +51,10 @@ const describeConfiguration = ({ number, members }: MemberConfiguration): string
 
 const describeMember = ({ node, disk }: Member): string => describeProcess(node, disk);
 
-/** Returns the name of a node with its disk: "a1", "a1#2" with its second disk, or "p1'" for its second process. */
+/**
+ * Names a process by its node and disk. "a1" has its first disk, and "a1#2" its second. If p1 was started twice, "p1'"
+ * is the second process.
+ */
 function describeProcess(node: NodeId, disk: string): string {
   const name = `${groupOf(node)?.charAt(0) ?? 'n'}${idInGroup(node)}`;
   if (disk === noDisk) return `${name}#none`;
@@ -105,7 +108,7 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
 
 const describeValue = (value: string): string => (value === '' ? 'an empty line' : shortOperation(value));
 
-/** Whether the latest active configuration contains this acceptor with another disk. */
+/** Whether the latest active configuration lists this acceptor with a disk other than `disk`. */
 export function isMemberReplaced(trace: readonly TraceRecord[], node: NodeId, disk: string): boolean {
   let latest: MemberConfiguration | null = null;
   for (const record of trace) {

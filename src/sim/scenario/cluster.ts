@@ -46,10 +46,10 @@ export type ParsedCluster = {
  * - "storage=memory": nodes without disks.
  * - "crash=a2:before-send:promise:1": a planned crash, with node, point, type and number of the message.
  * - "quirk=forgets-promise": a bug of every node. It may be repeated.
- * - "late=a3,l5": nodes that start only by a command.
+ * - "late=a3,l5": nodes that stay down until a command starts them.
  * - "quorum=1": the size of a quorum, instead of a majority.
- * - "replicas=3": a replicated log; see `parseLogLayout`. With "by-hand" its replicas start as if by users in
- *   terminals.
+ * - "replicas=3": a replicated log; see `parseLogLayout`. With "by-hand", the replicas have no supervisor, as if users
+ *   had started each in a terminal.
  * - "broadcast": an atomic broadcast; see `parseBroadcastLayout`.
  */
 export function parseCluster(words: readonly string[]): ({ readonly ok: true } & ParsedCluster) | ParseError {

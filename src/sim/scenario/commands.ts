@@ -98,10 +98,11 @@ const commandRefusalsFor = ({ preset }: ScenarioCluster): CommandRefusals =>
 
 /**
  * All commands except `cluster`, which `parseCluster` handles. docs/scenarios.md has an example of each.
- * - Nodes are named by their labels, and timers by their node and their first words.
- * - A message in flight is named by its arrow and its first words, followed by "[2]" for the second match.
+ * - A node is named by its label, and a timer by its node and the start of its description: "r0 heartbeat".
+ * - A message in flight is named as in "p0->a2 prepare". Append "[2]" for the second match.
  * - "all", a message type, "from=" and "to=" select several messages.
- * - `quietly` before a command limits the answer to leaders, and to proposed, decided, applied and answered values.
+ * - `quietly` before a command prints only the main events: new leaders, proposals, decisions, applied values and
+ *   replies to clients.
  */
 const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   ...faultCommands,
@@ -333,8 +334,8 @@ function ballotsStartedBy(record: TraceRecord, node: NodeId, decree: Decree): re
 }
 
 /**
- * Lets the world run by itself for some seconds: messages arrive, and timers fire when they are due. The answer
- * contains only milestones.
+ * Lets the world run by itself for some seconds: messages arrive, and timers fire when they are due. Prints only the
+ * main events, as `quietly` does.
  */
 function waitCommand(
   scenario: ScenarioState,
@@ -387,7 +388,7 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // The restarted node asks for the START message. The answer omits this, since the scenario skips the election.
+    // The restarted node asks for the START message. The output omits this, since the scenario skips the election.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );

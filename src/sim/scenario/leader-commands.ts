@@ -20,9 +20,9 @@ import type { Timer } from '../../paxos/effect.js';
 
 /**
  * Commands that run an election, completely or up to a certain point.
- * - `found p1 with a1,a2` only creates the configuration of a broadcast.
- * - `campaign r2 with r1`: r1 times out on its leader. Then r2 wins a pre-vote and sends its prepares. The prepares
- *   stay in flight.
+ * - `found p1 with a1,a2` (as in "to found") only bootstraps a broadcast: p1 makes a1 and a2 its voting acceptors.
+ * - `campaign r2 with r1`: r1 times out on its leader, so that it will support r2. Then r2 wins a pre-vote and sends
+ *   its prepares, which stay in flight.
  * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
  *   The proposals of r2 stay in flight.
  *
@@ -187,8 +187,8 @@ const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'accept
 
 /**
  * Makes the candidate create and activate a configuration whose members are the voters. If a configuration exists
- * already, the candidate learns it instead. The voters' last replies are dropped. Returns the reason for a failure, or
- * null.
+ * already, the candidate learns it instead. Probes and replies that are still in flight at the end are dropped. Returns
+ * the reason for a failure, or null.
  */
 function bootstrapBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -206,8 +206,8 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Lets the candidate campaign. First the voters report that they have no leader. Then the candidate sends probes until
- * a configuration with the voters is active, and sends its prepares. Returns the reason why this failed, or null.
+ * Makes the candidate campaign. First the voters report that they have no leader. Then the candidate sends probes until
+ * a configuration with the voters is active. Finally it sends its prepares. Returns the reason for a failure, or null.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;

@@ -21,14 +21,14 @@ export type Question = {
   /** The question in one line, as a student would ask it. */
   readonly question: string;
   readonly answer: string;
-  /** Further words by which the search finds the question. */
+  /** Extra search keywords for the question. */
   readonly words: string;
-  /** The rules behind the answer. The run shows the first one. */
+  /** The rules of Paxos that the answer relies on. Playing the question demonstrates the first one. */
   readonly rules: readonly QuestionRule[];
 };
 
 export type QuestionRule = {
-  /** The broken version of Paxos that lacks the rule. */
+  /** The bug that switches off this rule of Paxos. */
   readonly bug: BugName;
   /** The shipped scenario to play. Null means the scenario that the gallery has for this broken version. */
   readonly scenario: string | null;
@@ -39,7 +39,8 @@ export type QuestionRule = {
  * - the question
  * - the answer
  * - optional lines "also WORDS", with more search terms
- * - the broken versions, as in "without BUG in SCENARIO, BUG"
+ * - "without BUG, BUG, ...": the bugs that break the rules behind the answer. "BUG in SCENARIO" also names the scenario
+ *   to play.
  *
  * A line that begins with # names the topic of the questions after it.
  */
@@ -88,11 +89,12 @@ export type QuestionRun = {
 };
 
 /**
- * Plays a scenario twice: with correct Paxos, and with the broken version that lacks the rule. Impossible commands are
- * skipped. The correct run continues until the cluster has decided. The broken run ends with the command that causes
- * the worst violation. The scenario's comments appear only in the run that they were written for.
+ * Shows why a rule of Paxos is needed. Plays a scenario twice: with correct Paxos, and with `bug`, which breaks the
+ * rule. Impossible commands are skipped. The correct run continues until the cluster has decided. The broken run ends
+ * at the violation that `worstFailure` picks. The scenario's comments appear only in the run that they were written
+ * for.
  *
- * `galleryText` is the gallery's scenario for the broken version. Its opening comment states the rule.
+ * `galleryText` is the example scenario that ships for `bug`. Its opening comment states the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -153,7 +155,7 @@ function questionRunOf(
   // Where a comment is shown depends on its source:
   // - A comment from the gallery describes the commands up to the next comment. It is shown after those commands.
   // - A comment from a scenario describes the next command, and is shown with that command.
-  // - A scenario's opening comment is dropped. It describes the whole run, which the question's answer already does.
+  // - A scenario's opening comment is dropped. It describes the whole run, and so would repeat `Question.answer`.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -176,8 +178,8 @@ function questionRunOf(
 }
 
 /**
- * A scenario written for a broken version ends at the violation, before the cluster has decided. When correct Paxos
- * plays that scenario, this command is appended so that the cluster decides.
+ * A scenario that demonstrates a bug ends at the violation, before the cluster has decided. When the scenario is played
+ * without the bug, this command is appended so that the cluster decides.
  */
 const soundEnding = 'deliver everything';
 /** In a log or a broadcast, clients may have to repeat their requests, so the run also continues for a while. */
@@ -204,7 +206,7 @@ type Failure = {
   readonly text: string;
 };
 
-/** Finds the first violation of agreement or, if there is none, that of the property `breaks`. */
+/** Finds the first violation of agreement. If there is none, finds the first violation of the given property. */
 function worstFailure(played: readonly CommandBlock[], trace: readonly TraceRecord[], breaks: PropertyName): Failure {
   const { violations } = judgeEndedTrace(trace);
   const worst =

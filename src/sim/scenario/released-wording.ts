@@ -11,8 +11,8 @@ import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Pairs of old and current wording. Some sentences need no pair, since they are compared only by the nodes, numbers and
- * other facts that they mention (see `factsOf`).
+ * Pairs of old and current wording. Some sentences need no pair: their old and current versions already count as equal,
+ * since they mention the same nodes, numbers and other facts (see `factsOf`).
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   ['has a disk that lies', 'has a lying disk'],

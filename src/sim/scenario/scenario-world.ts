@@ -1,4 +1,4 @@
-/** The state of a scenario: a manual world, and the results of commands. */
+/** The state of a scenario: a simulated cluster that moves only on command, and the results of commands. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import {
@@ -28,12 +28,12 @@ export type CommandResult =
 
 export type ScenarioState = {
   readonly createMachine: (options: MachineOptions) => Machine;
-  /** Called with every record of the run, before the answer is written. */
+  /** Called with every record of the run, before the command's output is written. */
   readonly onRecord: (record: TraceRecord) => void;
   /** Records since the current command began. */
   newRecords: TraceRecord[];
   cluster: ScenarioCluster | null;
-  /** Whether the answer contains only milestones. */
+  /** Whether the command's output shows only the main events, as with `quietly`. */
   showsOnlyMilestones: boolean;
 };
 
@@ -43,7 +43,7 @@ export type ScenarioCluster = {
   readonly world: ManualWorld;
   readonly label: NodeLabel;
   readonly ballotText: BallotFormatter;
-  /** Decodes the values in a line of an answer. Values of a broadcast are bytes. */
+  /** Makes the values in a line of output readable. A broadcast stores its values as bytes. */
   readonly decodeValues: (line: string) => string;
   /** Processes by name: p1, and p1' for the second process of a node. */
   readonly nodesByName: Map<string, NodeId>;
@@ -200,7 +200,7 @@ export function takeRecordLines(scenario: ScenarioState, cluster: ScenarioCluste
   return lines.map(cluster.decodeValues);
 }
 
-/** Returns the function that labels the nodes in a record. If a node runs twice, the label also names the process. */
+/** Returns the function that labels a record's nodes. If p1 was started twice, its second process is labelled p1'. */
 function processLabelFor({ label, world }: ScenarioCluster, record: TraceRecord): NodeLabel {
   const { nodes } = world;
   if (nodes.secondProcesses.length === 0) return label;

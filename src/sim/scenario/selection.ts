@@ -17,15 +17,15 @@ type SelectionContext = {
   readonly protocol: PaxosProtocol;
   readonly nodesByName: ReadonlyMap<string, NodeId>;
   readonly ballotText: BallotFormatter;
-  /** Decodes the values in a line, which is then compared with the text of a command. */
+  /** Turns the bytes of values in a message's description into text, so that it can be compared with a command. */
   readonly decodeValues: (line: string) => string;
 };
 
 /**
  * Finds the messages in flight that `words` name. Examples:
  * - "p0->a2 prepare 1.0" selects the first match. With "[n]" at the end, it selects the n-th match.
- * - "p0 -> a2, a3 prepare 1.p0" selects one message to each receiver. Answers print messages in this form, so users can
- *   copy their lines.
+ * - "p0 -> a2, a3 prepare 1.p0" selects one message to each receiver. Commands print messages in this form, so users
+ *   can paste a line of output.
  * - "p1->acceptors acceptor-probe", in a broadcast, selects all copies of one multicast that are still in flight.
  */
 export function selectDatagram(
@@ -150,6 +150,6 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 
-/** Replaces "table", which earlier versions wrote for a broadcast's configuration, as in "table 0 of a1 a2". */
+/** Replaces "table" with "configuration". Earlier versions used the old word, as in "table 0 of a1 a2". */
 export const withCurrentConfigurationWords = (words: string): string =>
   words.replace(/\btable(?= \d|$)/g, 'configuration').replace(/\bno table\b/, 'no configuration');

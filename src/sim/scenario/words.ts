@@ -43,7 +43,7 @@ export type NodeLabel = (node: NodeId) => string;
 type ProtocolFormatter = {
   record(record: PersistRecord, ballotText: BallotFormatter): string | null;
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
-  /** Types of the effects that `quietly` shows. */
+  /** Types of the effects that are still printed when a command has the prefix `quietly`. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
   /** Text for a node that starts without the disk with which it became a member. */
   readonly notMemberText: string;

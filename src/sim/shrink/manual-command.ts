@@ -1,6 +1,6 @@
 /**
- * A command for the manual world as plain data, which the shrinker can change. Scenarios contain the same command as
- * text.
+ * A command for `ManualWorld`, such as "deliver this message". Scenarios contain commands as text; here they are plain
+ * data, so that the shrinker can change them.
  */
 import type { Ballot, BallotFormatter, Decree, NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer } from '../../paxos/effect.js';
@@ -131,8 +131,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Renames the decree, ballots and values in a message. In a message of a replicated log, only the ballot is renamed. An
- * election message stays unchanged. That is enough for `matchingDatagram`, which does not compare the other fields.
+ * Substitutes new decree numbers, ballots and values in a message. A log message gets only a new ballot, and an
+ * election message stays unchanged: in those messages, `matchingDatagram` does not need the other fields to match.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

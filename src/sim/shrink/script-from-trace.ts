@@ -1,7 +1,7 @@
 /**
- * Converts a trace to commands for the manual world. Only the steps of the nodes matter. A lost message is never
- * delivered, a slow message is delivered later, and a paused or isolated node takes no step. So the commands contain no
- * network faults, but only crashes, restarts, duplicates, and the effect of a crash on a disk.
+ * Converts a trace to commands for `ManualWorld`. Network faults and pauses need no commands, since the order of the
+ * nodes' steps already expresses them: a lost message is never delivered, a slow one is delivered later, and a paused
+ * or isolated node takes no step. Only crashes, restarts, duplicates, and a crash's effect on a disk need commands.
  */
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
@@ -174,8 +174,8 @@ class TraceReader {
     );
     if (crashedAt === undefined) return;
     // The node may have crashed after a write reached the disk, but before the trace recorded that step. To reproduce
-    // the write, the script gets extra commands just before the crash. These commands deliver only copies, so the
-    // original messages stay in flight. So do any messages that the commands cause.
+    // the write, we insert extra deliveries just before the crash. They deliver copies, so the original messages stay
+    // in flight. Any messages that the node sends in response stay in flight, too.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The node reported some records as written, but the crash lost them. To reproduce the loss, the script holds back
@@ -202,8 +202,8 @@ class TraceReader {
   }
 
   /**
-   * Whether a step belongs to the selection. `decree` is null for steps that belong to no decree: the election, or
-   * messages of a log about several slots.
+   * Whether a step belongs to the selection. `decree` is null if the step has no single decree: it is part of the
+   * election, or handles a log message that covers several slots.
    */
   #isSelected(decree: Decree | null): boolean {
     if (decree === null) return this.selection.includesElection;
@@ -212,9 +212,9 @@ class TraceReader {
 }
 
 /**
- * Adds `sync` commands for nodes that crashed while their disk was held (`hold-disk`). The hold outlasts the crash, so
- * later writes would never become durable. Each later delivery or timer at such a node is therefore followed by a
- * `sync`.
+ * `hold-disk` delays a node's syncs until a `sync` command, and stays in effect after a crash. The restarted node's
+ * writes would then never become durable. So this function adds a `sync` after each later delivery or timer at that
+ * node.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -259,9 +259,9 @@ type ClientRequest = {
 /**
  * Guesses which commands made the node write `record`, and returns all candidates. `requests` contains the client
  * requests to all proposers. A wrong guess does no harm:
- * - The replay skips commands that are impossible.
- * - The node crashes right after these commands.
- * - Each delivery leaves a copy of the message in flight.
+ * - If a command is impossible, the replay skips it.
+ * - If it changes the node's memory, the crash right after these commands erases the change.
+ * - If a later command needs the same message, it is still in flight, since only a copy is delivered.
  */
 function commandsCausingWrite(
   node: NodeId,

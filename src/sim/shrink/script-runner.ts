@@ -1,6 +1,6 @@
 /**
- * Replays a script in the manual world. A command is skipped if its message, timer or node does not exist. The result
- * lists the commands that ran, rewritten with the ballots that actually occurred, so that it can be replayed exactly.
+ * Replays a script, skipping any command whose message, timer or node does not exist. The result lists the commands
+ * that ran, rewritten with the ballots that actually occurred, so that it can be replayed exactly.
  */
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
 import { type Ballot, formatBallot, isSameBallot, type NodeId } from '../../paxos/ballot.js';
@@ -240,7 +240,7 @@ function expireMatchingTimer(
   return { action: { type: 'timer', node: wanted.node, timer: pending.timer }, nth, sendingStep: null };
 }
 
-// Finds the message or timer that a command of an earlier run names.
+// Commands were recorded in an earlier run. These functions find the matching message or timer in this run.
 
 /**
  * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
@@ -285,8 +285,7 @@ function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boo
   return exact ?? similar ?? null;
 }
 
-// Finds the commands of a script that led to its violation. All other commands happened independently, so they can be
-// removed.
+// Finds the commands of a script that led to its violation. The others had no influence on it, so they can be removed.
 
 /** Links commands and steps of a replayed script. */
 type CausalIndex = {
@@ -317,7 +316,7 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** Nodes that take part in a needed command. All of their earlier commands are needed, too. */
+  /** Nodes that are changed by a command that led to the violation. All their earlier commands are kept, too. */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;

@@ -1,6 +1,6 @@
 /**
- * The script of the shrinker: a cluster and its commands. This file also converts the cluster to the words of a
- * scenario.
+ * The script of the shrinker: a cluster and its commands. This file also writes the arguments of a scenario's `cluster`
+ * command.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';

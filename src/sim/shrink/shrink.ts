@@ -47,8 +47,8 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * Maximum number of commands in a scenario, since nobody could follow a longer one. If a scenario is longer, the next
- * violated property is tried.
+ * Maximum number of commands in a scenario, since nobody could follow a longer one. If a violation does not shrink this
+ * far, we try shrinking the violation of another property.
  */
 const commandsMax = 40;
 
@@ -154,8 +154,8 @@ function reproduceSingleDecreeViolation(
 }
 
 /**
- * Reproduces a violation of a log with all of its slots, since they depend on each other. The first attempt leaves out
- * everything after the violation.
+ * Reproduces a violation in a replicated log. All slots are kept, since they depend on each other. The first attempt
+ * leaves out everything after the violation.
  */
 function reproduceLogViolation(
   trace: readonly TraceRecord[],

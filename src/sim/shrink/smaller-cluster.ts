@@ -164,7 +164,7 @@ function pairsOf(ids: readonly NodeId[]): readonly (readonly [NodeId, NodeId])[]
   return ids.flatMap((one, place) => ids.slice(place + 1).map((other) => [one, other] as const));
 }
 
-// Smaller clusters of a log, with fewer clients, joining nodes and members.
+// Shrinks the cluster of a replicated log by removing clients, members, and nodes that are waiting to join.
 
 type LogNodes = {
   readonly members: readonly NodeId[];

@@ -37,7 +37,7 @@ export type SingleDecreeScheduleOptions = WorldOptions & {
   readonly profile?: SingleDecreeFaultProfile;
   /** Minimum number of events. Further rounds and decrees follow until it is reached. */
   readonly eventsMin?: number;
-  /** One in `runsPerMinimalQuorum` schedules ends with only as many nodes as a decision needs. */
+  /** One schedule in this many ends with just enough nodes running to decide. */
   readonly runsPerMinimalQuorum?: number;
 };
 
@@ -135,9 +135,10 @@ function drawFewestNodes(
 }
 
 /**
- * Gets a value chosen without any node learning it: the acceptors vote, but their `accepted` messages are lost. Before
- * that, the cluster sometimes idles for a long time while learners ask for the decision. At the end, the nodes outside
- * `survivors` are killed, and the survivors may restart.
+ * Gets a value chosen without any node learning it:
+ * - Sometimes the cluster first idles for a long time, while learners ask for the decision.
+ * - The acceptors vote, but their `accepted` messages are lost.
+ * - The nodes outside `survivors` are killed, and the survivors may restart.
  */
 function chooseUnlearnedValue(
   decreeFaultContext: SingleDecreeFaultContext,
@@ -258,7 +259,7 @@ function drawHealthyNodes({ world, random, preset, nodes }: SingleDecreeFaultCon
   return healthyNodes;
 }
 
-// Tracks in a trace which nodes know the decision of each decree.
+// Reads a trace to find out which nodes know the decision of each decree.
 
 export type DecisionTracker = {
   fold(record: TraceRecord): void;
@@ -290,8 +291,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner knows a decision once it emits `decide`. A node that is a proposer and a client, but not a learner,
-        // also knows it once its proposer has counted a quorum (`chosen`).
+        // A learner knows a decision once it emits `decide`. A node that is not a learner, for example one that is both
+        // proposer and client, knows it once it has counted a quorum of votes (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

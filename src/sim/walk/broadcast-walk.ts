@@ -27,14 +27,14 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * Whether the documented rules allow an acceptor to lose its disk. If this is null, only `acceptorLosingDisk` may
-   * lose its disk.
+   * Whether an acceptor can lose its disk safely (see `PersistedConfigurations.canLoseDisk`). If this is null, only
+   * `acceptorLosingDisk` may lose its disk.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
   readonly stepsPerConnectivityChange: number;
   submittedValueCount: number;
-  /** Whether the walk may wipe the disks of so many acceptors that a new run begins. */
+  /** Whether the walk may wipe the disks of so many acceptors that the cluster bootstraps again. */
   mayStartNewRun: boolean;
   hasStartedNewRun: boolean;
 };
@@ -95,7 +95,7 @@ function runCampaignOf(
 ): string | null {
   const { walk, acceptors } = broadcastWalk;
   if (isSure || !walk.chanceOneIn(4)) {
-    // Acceptors support a campaign only if they have no leader. So their timers fire first, until they report this.
+    // An acceptor supports a campaign only if it has no leader. So we first fire its status timer until it says so.
     for (const acceptor of acceptors)
       for (let turn = 0; turn < 5; turn++) walk.expireTimer(acceptor, 'acceptor-status', true);
   }
@@ -258,8 +258,8 @@ function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProc
 }
 
 /**
- * Lets so many acceptors lose their data that the others can decide nothing. A new run then begins. Some acceptors of
- * the old run may remain, and so may a proposer that does not know of the new run.
+ * Wipes most disks, so that the remaining acceptors can decide nothing and the cluster bootstraps again. A few
+ * acceptors may keep their old data, and one proposer may not notice the new bootstrap.
  */
 const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   const { walk, acceptors } = broadcastWalk;
@@ -267,8 +267,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // Some acceptors keep their disks and stay in the old run. They are picked among the acceptors that do not have the
-  // leader's ballot, because the leader still has to send these acceptors a prepare.
+  // A few acceptors keep their disks. We pick them among those that have not promised the leader's ballot, so that the
+  // old leader keeps sending prepares after the cluster has bootstrapped again.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -319,8 +319,8 @@ const slowDownDisk: BroadcastWalkStep = ({ walk, acceptors }) => {
 type RareSituation = (broadcastWalk: BroadcastWalk) => void;
 
 /**
- * One proposer and a few acceptors remain in an old run, while all other nodes have begun a new run. The proposer still
- * leads the old run. Then the acceptors that remained with it send status messages.
+ * Most nodes lose their disks and bootstrap a new cluster. One proposer and a few acceptors keep their data, and the
+ * proposer still leads the old cluster. Then these acceptors send status messages.
  */
 const leadAfterNewRun: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -423,8 +423,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * The leader changes, and then all acceptors restart. All heartbeats are lost, so only accept messages tell the
- * acceptors which slots are decided. The new leader still assumes that the acceptors know the recent decisions.
+ * The leader changes, and then all acceptors restart. All heartbeats are lost, so only accept messages tell them which
+ * slots are decided. They may thus restart without recent decisions that the new leader assumes they have.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -484,8 +484,8 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Some acceptors with higher ballots remain from an old run. Then all acceptors restart, and no node knows which
- * proposer led which run.
+ * The cluster bootstraps again, but a few acceptors keep their old data, with higher ballots than the new cluster's.
+ * Then all acceptors restart, and no node knows which proposer led the old cluster and which the new one.
  */
 const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -522,8 +522,8 @@ const rareSituations: readonly RareSituation[] = [
 ];
 
 /**
- * Puts half of the walks into a random rare situation. Returns false for all other walks. If `isFirstRun` is true, only
- * situations in which the cluster does not bootstrap again are chosen.
+ * With probability 1/2, sets up a random rare situation and returns true. Pass true for `isFirstRun` to exclude the
+ * situations in which the cluster bootstraps a second time.
  */
 export function startBroadcastInRareSituation(broadcastWalk: BroadcastWalk, isFirstRun = false): boolean {
   const { walk } = broadcastWalk;

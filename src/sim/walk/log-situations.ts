@@ -18,8 +18,8 @@ import { processNamesOf } from './random-walk.js';
 import { update } from '../../paxos/update.js';
 
 /**
- * Puts some walks into a random rare situation, and returns true if it did so for this walk. Pass true for `losesSome`
- * if some replicas will stop for good at the end of the walk.
+ * Sometimes sets up a random rare situation, and returns whether it did. Pass true for `losesSome` if some replicas
+ * will stop for good at the end of the random walk.
  */
 export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): boolean {
   const { walk, logSettings, isStandalone } = logWalk;
@@ -65,7 +65,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // A member that runs twice could bootstrap two logs.
+  // If a member runs as two processes, each could bootstrap its own log.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -166,8 +166,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // The membership change must complete while the read is still unconfirmed. That takes at least five members. With
-  // fewer, the same replies would complete the change and confirm the read.
+  // We want the membership change to complete while the read is still unconfirmed. That takes at least five members.
+  // With fewer, the same replies would complete the change and confirm the read.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /** Sends a request through the client. Returns the heartbeat replies that follow, which are not delivered yet. */
   const tell = (client: ManualProcess, value: string): readonly InFlightMessage[] => {

@@ -44,8 +44,8 @@ const connectedReplicas = ({ walk, replicas }: LogWalk, node: ManualProcess): re
 export const electLeader: LogWalkStep = (logWalk, node) => {
   const { walk } = logWalk;
   const voters = connectedReplicas(logWalk, node);
-  // Voters support a campaign only if they hear no leader, so their election timeouts fire first. Their own pre-votes
-  // are lost, since these would make them campaign as well.
+  // Voters support a campaign only if they hear no leader, so we fire their election timeouts first. We drop their own
+  // pre-votes, since these would make them campaign as well.
   for (const voter of voters) {
     if (!walk.isLeader(voter)) for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
   }
@@ -111,9 +111,7 @@ export const sendHeartbeat: LogWalkStep = ({ walk }, node) => {
 
 const catchUpTypes: readonly MessageType[] = ['catch-up', 'decisions', 'snapshot', 'snapshot-request'];
 
-/**
- * Fires the timer after which a replica asks others for decisions. The request may also arrive over links that are cut.
- */
+/** Fires the timer that makes a replica ask for decisions. Half of the time, the exchange ignores cut links. */
 export const catchUp: LogWalkStep = ({ walk }, node) => {
   for (let turn = walk.random.between(1, 3); turn > 0; turn--) walk.expireTimer(node, 'catch-up');
   const isFar = walk.chanceOneIn(2);
@@ -122,7 +120,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   return `${node.name} asks for decisions${isFar ? ', even over cut links' : ''}`;
 };
 
-/** Lets a replica ask every other replica for decisions, even those that are otherwise unreachable. */
+/** Makes a replica ask every other replica for decisions, ignoring cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   // A follower that has a leader asks for decisions only if it knows that it is missing a slot. To make it ask
@@ -156,7 +154,7 @@ const restartReplica: LogWalkStep = (logWalk, node) => {
   return `${node.name} restarts${isWiped ? ' with an empty disk' : ''}`;
 };
 
-/** Wipes as many disks as can be spared at once, beginning with this replica's disk. */
+/** Wipes several disks at the same moment, beginning with this replica's, as far as the quorums can spare them. */
 const loseDisks: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, voterTracker, changesMembership } = logWalk;
   if (!changesMembership) return null;
@@ -176,8 +174,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
  * request adds, removes or replaces a member.
  *
- * Sometimes the walk requests a change while another is still pending. Either change might then be decided much later,
- * and must still leave a quorum. So the walk does this only if all members have their disks.
+ * Sometimes the walk requests a change while another is still pending, but only if all members have their disks. Either
+ * change might be decided much later, and with a disk missing, the resulting members might lack a quorum.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -206,9 +204,9 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Makes the replicas in `gone` the only ones that know the latest decisions. This happens in one of two ways. Either
- * these replicas decide the slots among themselves, or they do not vote at all and then get the decisions from the
- * leader.
+ * Decides a few more slots while heartbeats are lost, so that replicas in `gone` know decisions that the surviving
+ * followers lack. Either a replica in `gone` is the leader, or a survivor leads without their votes and they fetch the
+ * decisions afterwards.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -239,9 +237,9 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Makes the survivors depend on the replicas in `gone`, which are about to stop for good. First, some replicas may
- * restart. Then a survivor becomes leader with the votes of the replicas in `gone`. The other survivors are usually cut
- * off during this election.
+ * Makes a survivor leader with the votes of the replicas in `gone`, which are about to stop for good. The other
+ * survivors are usually cut off during this election, so the leader lacks their promises. Some replicas may restart
+ * first.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -361,9 +359,9 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log, so that a random walk knows which disks it may wipe. A membership change counts as
-// complete once its client has the answer, since the client then relies on the new members. From then on, the walk
-// wipes only as many of these members at once as their quorums can spare. It may wipe any node that is not a member.
+// Tracks the voters of a log, to tell which disks a test may wipe. A membership change counts as complete once its
+// client has the answer, since the client then relies on the new members. From then on, any node's disk may be wiped,
+// as long as the members that keep theirs still form quorums.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

@@ -1,6 +1,6 @@
 /**
- * Processes that step only on request, and the messages between them. The machines, node runners and disks are those of
- * every simulation, but there is no clock and no network, and a node may run twice. Everything is recorded as a trace.
+ * Processes that step only on request, and the messages between them, recorded as a trace. Protocol code, node runners
+ * and disks are the same as in other simulations, but there is no clock or network. A node may run as two processes.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, multicastGroupOf, labelOf } from '../../paxos/configuration.js';
@@ -160,8 +160,8 @@ export class ManualCluster {
   }
 
   /**
-   * Delivers a message. Returns false if the receiver is down, or if the receiver has another disk than the sender
-   * expected.
+   * Delivers a message. Returns false if the receiver is down, or if the message is addressed to a disk that the
+   * receiver does not have, for example after a wipe.
    */
   deliverMessage({ from, to, message, key, senderDisk, receiverDisk }: InFlightMessage): boolean {
     if (to.runner === null || (receiverDisk !== null && receiverDisk !== to.disk.id)) return false;

@@ -87,7 +87,7 @@ export function updateStatus(status: ProcessStatus, effects: readonly Effect[]):
 const isOwnBallot = ({ ballot }: ProcessStatus, other: Ballot): boolean =>
   ballot !== null && compareBallots(ballot, other) === 0;
 
-/** Counts combinations by numeric codes. Their names are created only for reports. */
+/** Counts how often each combination was seen. Combinations are stored as numbers, and get names only in reports. */
 export class MessageCombinations {
   readonly #counts = new Uint32Array(messageTypes.length * receiverRoles.length * ballotOrderTexts.length);
 
@@ -141,7 +141,7 @@ const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
 // The combinations that the walks are expected to reach. At least one seed in fifty reaches each of them. If a
 // combination is still missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
-/** For each message type, the roles of its receivers, grouped by the age of the message's ballot. */
+/** For each message type, its receivers' roles, grouped by how the message's ballot compares with the receiver's. */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };
@@ -253,7 +253,7 @@ const broadcastCombinations: ExpectedCombinations = {
   },
 };
 
-/** Returns the names as `MessageCombinations` reports them. */
+/** Returns the names of the expected combinations, in the format of `MessageCombinations.countsByName`. */
 export const expectedCombinationsOf = ({ configuration }: Pick<Preset, 'configuration'>): readonly string[] =>
   Object.entries(combinationsByProtocol[paxosProtocolOf(configuration)]).flatMap(([type, rolesByOrder]) =>
     Object.entries(rolesByOrder).flatMap(([order, roles]) =>

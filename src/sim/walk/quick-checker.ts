@@ -43,10 +43,10 @@ export class QuickChecker {
   readonly #digests = new Map<Slot, number>();
   /** For each slot, the hash of the history below it. */
   readonly #histories = new Map<Slot, number>();
-  /** Disks that may vote. Null as soon as the members of a log have changed. */
+  /** The disk ids of the acceptors whose votes count. Becomes null at a log's first membership change. */
   #voters: Set<string> | null = new Set();
   #quorum = Number.POSITIVE_INFINITY;
-  /** The disks of a log's members, by number of the configuration. */
+  /** Maps the number of each configuration of a log to the disk ids of its members. */
   readonly #configurations = new Map<number, string>();
   /** The proposed values of each ballot. */
   readonly #proposed = new Map<string, Map<Slot, string>>();
@@ -74,7 +74,7 @@ export class QuickChecker {
     this.#ballotText = isBroadcast ? broadcastBallotText : formatLogBallot;
   }
 
-  /** Stores a violation that a node has detected itself, since one of its invariants was broken. */
+  /** Records that a node failed one of its own invariant checks. */
   recordFailure(text: string): void {
     this.finding ??= { text, slot: null, record: null };
   }

@@ -18,7 +18,7 @@ import {
   type ManualProcess,
 } from './manual-cluster.js';
 
-/** Limits the messages that are delivered in one step, in addition to the connectivity. */
+/** Selects the messages that are delivered in one step. Cut links block messages too, unless overridden here. */
 export type DeliveryFilter = {
   /** Message types that are lost, from any sender. */
   readonly lostTypes?: readonly MessageType[];
@@ -55,7 +55,7 @@ export class RandomWalk {
   readonly #clients: ReadonlySet<NodeId>;
   /** Message types that are lost until the connectivity changes. */
   #lostTypes: readonly MessageType[] = [];
-  /** One in `#delayedOneIn` undelivered messages is delayed. All others are lost. */
+  /** A message that cannot get through is lost, except that one in this many is kept for later delivery. */
   readonly #delayedOneIn: number;
 
   readonly #continuesAfterFinding: boolean;
@@ -221,7 +221,7 @@ export function deliverDelayedMessages(walk: RandomWalk): string | null {
   return told.length === 0 ? null : `delayed messages arrive: ${told.join(', ')}`;
 }
 
-/** Samples a few messages, and picks the one whose coverage combination (see `MessageCombinations`) is the rarest. */
+/** Samples a few messages, and picks the one whose kind was delivered least often (see `MessageCombinations`). */
 function pickLeastSeenMessage(walk: RandomWalk, letters: readonly InFlightMessage[]): InFlightMessage {
   let best = walk.pick(letters);
   for (let more = comparedMessagesMax - 1; more > 0; more--) {

@@ -32,7 +32,7 @@ export type WalkRunOptions = {
   readonly onRecord: (record: TraceRecord) => void;
   /** Whether to continue after the first violation. */
   readonly continuesAfterFinding?: boolean;
-  /** Whether the walk ends with only as many nodes as it needs to continue. By default, half of the walks do. */
+  /** Whether the walk ends by stopping all nodes that the cluster can spare. By default, half of the walks do. */
   readonly losesNodes?: boolean;
   /**
    * Maximum number of steps. If walks are short, more of them run in the same time, and the end of the walk is tested
@@ -61,8 +61,8 @@ const logStepsMax = 160;
 const broadcastStepsMax = 80;
 const stepsAfterSituationMax = 20;
 /**
- * Maximum number of steps between a rare situation and the moment when some nodes stop for good. More steps would give
- * the nodes time to recover from the situation.
+ * Maximum number of random steps after a staged situation (log-situations.ts), before some nodes stop for good. With
+ * more steps, the cluster would recover first, and the situation would go untested.
  */
 const stepsBeforeLossMax = 4;
 
@@ -128,8 +128,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   // can reach a later incarnation. To test this, the walk keeps copies of the first messages, and delivers them late.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
-  // The second processes start only after the log exists: two replicas that bootstrap at the same time may both create
-  // a log.
+  // A node that runs as two processes starts its second one only after the log exists. If both bootstrapped at the same
+  // time, each might create a log.
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
@@ -240,7 +240,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
   for (const manualProcess of manualProcesses)
     if (random.between(1, lateOneIn) > 1) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
-  // Only a few steps follow a rare situation. More steps would give the nodes time to recover from it.
+  // Only a few random steps follow a staged situation, so that the walk ends before the nodes have recovered from it.
   const most = Math.min(broadcastStepsMax, options.stepsMax ?? broadcastStepsMax);
   const strokes = startBroadcastInRareSituation(broadcastWalk, isLosing)
     ? random.between(0, stepsAfterSituationMax)

@@ -1,4 +1,4 @@
-/** Turns a violation that the search found in a log into a scenario. */
+/** Turns a violation into a scenario. This file handles violations that the model checker found in a replicated log. */
 import { type BugName, noBugs } from '../../../paxos/bugs.js';
 import { type Counterexample, stepsAlongTrail } from '../single/counterexample.js';
 import type { Finding } from '../single/properties.js';
@@ -42,7 +42,7 @@ export function findLogCounterexample(
   return logCounterexampleOf({ core: options.core, bounds: options.bounds, quirks, findings, moves });
 }
 
-// Functions that write the steps of a violation as commands, replay them with the same core, and run the full checker.
+// Writes the steps of a violation as commands, replays them on the explored protocol code, and runs the full checker.
 
 type LogViolationTrace = {
   readonly core: LogNodeFunctions;

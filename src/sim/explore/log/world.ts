@@ -1,5 +1,6 @@
 /**
- * The explored log: replicas with the shipped code, a network that keeps messages, and every possible next step.
+ * The model of a replicated log that the search explores: replicas that run the real protocol code, a network that can
+ * deliver a message late, repeatedly or never, and every possible next step.
  *
  * A state is a vector of numbers. The first numbers stand for the states of the replicas, possible leaders first. The
  * last number contains the remaining crashes and catch-ups.
@@ -56,8 +57,8 @@ export type LogWorldOptions = {
   readonly bugs: Bugs;
   readonly bounds: LogBounds;
   /**
-   * Whether replicas that can never become leader are interchangeable (symmetry reduction). If not, each order of them
-   * is a separate state. A test compares both modes.
+   * Whether replicas that can never become leader are interchangeable (symmetry reduction). If not, swapping two of
+   * these replicas gives a separate state. A test compares both modes.
    */
   readonly usesSymmetryReduction: boolean;
   /** The properties to check; null checks all. */
@@ -231,9 +232,9 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the id under which the states of replica `place` are stored. With symmetry reduction, all replicas that may
- * not lead share one id, so that their equal states get the same state number. For example, if only replicas 0 and 1
- * may lead, replicas 2, 3 and 4 all use id 2.
+ * Returns the id under which the states of a replica are stored. With symmetry reduction, all replicas that can never
+ * lead share one id, so that their equal states get the same state number. For example, if only replicas 0 and 1 can
+ * lead, replicas 2, 3 and 4 all use id 2.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;
@@ -375,8 +376,8 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   };
 }
 
-// The explored log in the form that the search needs. Interchangeable replicas are sorted, so that their order makes no
-// difference.
+// Adapts a `LogWorld` to the search's `StateSpace` interface. Interchangeable replicas are sorted, so that their order
+// makes no difference.
 
 export function logStateSpaceOf(world: LogWorld): StateSpace {
   const { replicas, options } = world;

@@ -78,7 +78,7 @@ export type StateLayout = {
   readonly proposerLearnerCount: number;
   /** Index of the messages that neither come from nor go to an acceptor. */
   readonly linksIndex: number;
-  /** Index of the remaining budget of crashes and duplicates. */
+  /** Index of the number that says how many crashes and duplicates may still happen. */
   readonly faultBudgetIndex: number;
   /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;

@@ -1,6 +1,6 @@
 /**
- * Turns a violation into a scenario: writes the steps as commands, replays them with the same core, and runs the full
- * checker.
+ * Turns a violation into a scenario: writes the steps as commands, replays them on the explored protocol code, and runs
+ * the full checker.
  */
 import type { BallotFormatter, NodeId } from '../../../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
@@ -123,7 +123,7 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
   return input?.type === 'timer' ? `${name(node)} ${formatTimer(input.timer, ballotText)}` : name(node);
 }
 
-/** One step of a trail. `input` is null for a crash on its own. */
+/** One step on the path to a violation. `input` is null if the node crashes without handling an input. */
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
@@ -135,8 +135,8 @@ export type TrailStep = {
 };
 
 /**
- * Finds the steps of a trail. In the trail, symmetry reduction has reordered the acceptors. In the steps, they keep
- * their original ids.
+ * Reconstructs the steps to a violation from `trail`, the fingerprints of the states on the way. Symmetry reduction has
+ * reordered the acceptors in those states, but the returned steps use the original ids.
  */
 export const retraceTrail = (world: SingleDecreeWorld, trail: readonly Fingerprint[]): readonly TrailStep[] =>
   stepsAlongTrail(singleDecreeStateSpaceOf(world), trail, (state, reach) => {

@@ -32,7 +32,7 @@ import type { NodeStates } from '../node-states.js';
  * - `next` is the resulting state. The next call overwrites it.
  * - `who` is the node that steps.
  * - `what` is the number of the delivered envelope, or the index of the timer.
- * - `place` is the index of the acceptor whose column held the envelope, or `missingAcceptorIndex`.
+ * - `place` is the index of the acceptor that sent or receives the envelope, or `missingAcceptorIndex`.
  */
 export type VisitSuccessor = (
   next: Int32Array,

@@ -1,7 +1,7 @@
 /**
- * The steps of acceptors. One part of a state holds an acceptor and all messages to and from it. This part is called
- * the acceptor's column. A step of an acceptor changes only its column, so the steps of each column are computed only
- * once. Once a proposer or learner has counted a promise or vote, that fact is in its own state, not in the column.
+ * The steps of acceptors. The global state stores each acceptor together with all messages to and from it; this is the
+ * acceptor's "column". A step of an acceptor changes only its column, so the steps of each column are computed only
+ * once. A promise or vote that has been counted is stored with the proposer or learner, not in the column.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -55,7 +55,7 @@ export type AcceptorWithLinks = {
   readonly outbound: EnvelopeSet;
 };
 
-/** A step that changes only one acceptor's column. `envelopeOrTimerIndex` is -1 for a crash. */
+/** A step that changes only one acceptor and its messages. `envelopeOrTimerIndex` is -1 for a crash. */
 type AcceptorMove = {
   readonly type: MoveType;
   readonly envelopeOrTimerIndex: number;
@@ -65,8 +65,8 @@ type AcceptorMove = {
 };
 
 /**
- * A message in flight from an acceptor to another node. The message is stored in the acceptor's column (see the top of
- * this file). `nextStateId` is the id of the same column without this message.
+ * A message in flight from an acceptor to another node. The message is stored in that acceptor's `AcceptorWithLinks`.
+ * `nextStateId` is the id of the same `AcceptorWithLinks` without this message.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -352,7 +352,7 @@ const noSentEnvelopes: Omit<ProposerLearnerStep, keyof StateAfterStep> = {
   stateAfterCrash: null,
 };
 
-/** Returns proposers and learners in the order of a state's vector. */
+/** Returns proposers and learners in the order in which a state lists them (see `StateLayout`). */
 export const proposersAndLearnersOf = ({ proposers, learners }: ClusterLayout): readonly NodeId[] => [
   ...proposers,
   ...learners,

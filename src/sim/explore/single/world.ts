@@ -1,7 +1,7 @@
 /**
- * The explored world for single decrees: nodes that run the shipped code, a set of messages in flight, and every
- * possible next step. The exploration starts after the election. Clients are not modelled; instead, the initial state
- * has one request in flight to each proposer.
+ * The model of single decrees that the search explores: nodes that run the real protocol code, a set of messages in
+ * flight, and every possible next step. The election with which a real cluster starts up is skipped. Clients are not
+ * modelled; instead, the initial state has one request in flight to each proposer.
  */
 import { decreeNumber } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
@@ -40,8 +40,8 @@ export type SingleDecreeWorldOptions = {
   readonly core: SingleDecreeFunctions;
   readonly bounds: SingleDecreeBounds;
   /**
-   * Whether acceptors count as interchangeable (symmetry reduction). Otherwise each order of them is a state of its
-   * own. A test compares both modes.
+   * Whether acceptors count as interchangeable (symmetry reduction). If not, swapping two acceptors gives a separate
+   * state. A test compares both modes.
    */
   readonly usesSymmetryReduction: boolean;
   /** The properties to check; null checks all. */
@@ -155,8 +155,8 @@ function createInitialState({
   return state;
 }
 
-// Sends states to another thread. Each thread numbers the parts of a state in its own way. So a batch also defines
-// every part that the receiver does not know yet, and the receiver replaces the numbers.
+// Sends states to another thread. A state refers to its parts by id, and each thread assigns its own ids. So the sender
+// also sends every part that the receiver does not know yet, and the receiver translates the ids to its own.
 
 /** The interned parts of states. Each thread numbers them on its own. */
 type InternedParts = {
@@ -166,7 +166,7 @@ type InternedParts = {
   readonly proposerLearnerLinks: ProposerLearnerLinks;
 };
 
-/** Definitions that the receiver does not have yet, in the order of the sender's numbers. */
+/** The parts that the receiver does not have yet, ordered by the ids that the sender gave them. */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];
   readonly nodes: readonly SerializableState[];
@@ -196,8 +196,8 @@ function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLin
 }
 
 /**
- * Creates a function that receives states from one other thread. A state is a list of ids of its parts, and each thread
- * assigns its own ids. So the function overwrites the sender's ids with the ids of this thread.
+ * Creates a function that receives states from one particular thread. A state refers to its nodes and messages by id,
+ * and each thread assigns its own ids. So the function overwrites the sender's ids with this thread's.
  */
 function createStateReceiver({
   layout,
