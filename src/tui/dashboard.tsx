@@ -18,7 +18,7 @@ import { EventEmitter } from 'node:events';
 
 export type DashboardOptions = {
   readonly initialContent: InitialContent;
-  /** Entries that the home screen shows at once. `loadHomeEntries` later returns the complete list. */
+  /** Entries that the home screen shows right away, until `loadHomeEntries` returns the complete list. */
   readonly homeEntries: readonly HomeEntry[];
   loadHomeEntries(): Promise<readonly HomeEntry[]>;
   openTarget(to: HomeTarget): Promise<OpenTargetResult>;
@@ -30,9 +30,7 @@ export type DashboardOptions = {
 
 const fatalErrorExitCode = 70;
 
-/**
- * The end of the dashboard: the exit code, and a sentence for stderr, which is written after the terminal is restored.
- */
+/** How the dashboard exited: the exit code, and a message to print on stderr once the terminal is restored. */
 type DashboardExit = { readonly code: number; readonly reason: string | null };
 
 export async function showDashboard(options: DashboardOptions): Promise<number> {
@@ -141,11 +139,10 @@ export class ErrorBoundary extends Component<Props, { readonly failed: boolean }
 const cursorSequence = /\u001b\[\?25[hl]/g;
 
 /**
- * A stream that receives the frames of Ink. Ink runs in its `debug` mode, in which it writes each frame completely and
- * at once.
+ * A stream that receives Ink's frames. Ink runs in `debug` mode, so it writes each frame whole and immediately.
  *
- * The stream never emits `resize`, since Ink would then draw the old state at the new size. Instead, the state of the
- * dashboard contains the size.
+ * The stream never emits `resize`, since Ink would then draw the old state at the new size. Instead, a resize updates
+ * the size in the dashboard's state, which triggers a redraw.
  */
 export function createFrameSink(
   size: { readonly columns: number; readonly rows: number },

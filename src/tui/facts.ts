@@ -1,6 +1,6 @@
 /**
- * `RunFacts`: the data about the run on the screen, for keys and panels. Other modules compute these data, and no code
- * in this file changes them.
+ * `RunFacts`: everything that key handlers and panels know about the displayed run. Other modules compute this data;
+ * this file only reads it.
  */
 import type { Decree, NodeId, Proposal } from '../paxos/ballot.js';
 import type { PaceName } from '../faults/pace.js';
@@ -93,7 +93,7 @@ export type RunFacts = {
   >;
   /** The past event on the screen; null while the screen follows the newest event. */
   readonly viewedEvent: ViewedEvent | null;
-  /** The current pace. For a simulation it is the pace of its clock. */
+  /** The current speed, from 'slow' to 'full'. A simulation takes it from its clock. */
   readonly pace: PaceName;
   /** Whether the clock of a simulation runs; null for other sessions. */
   readonly clockState: 'running' | 'stopped' | null;

@@ -86,7 +86,7 @@ export function readFirstRecords(
   });
 }
 
-/** The time from the first to the last visible line of the diagram if it is open, else of the log. */
+/** The time span of the visible lines. It is taken from the diagram if that is open, and from the log otherwise. */
 export function visibleTimeRange(store: Store): TimeRange {
   const { state, facts, panes } = store;
   updatePanes(panes, state, facts);
@@ -140,7 +140,7 @@ export async function saveEventLog(
     : { isSaved: false, text: `Saved only ${lines} to ${path}.` };
 }
 
-// The key `c` copies the focused pane, or the page above it, as plain text.
+// The `c` key copies the open page as plain text, or the focused pane if no page is open.
 
 export function clipboardText(store: Store): { readonly text: string; readonly description: string } {
   const { state, facts, panes } = store;

@@ -82,7 +82,7 @@ type Overlay =
   | InputLine
   | ListPage
   | { readonly type: 'node'; readonly offset?: number }
-  /** The page that shows the line at the cursor of that pane in full. */
+  /** A page with the full text of the line selected in `pane`. */
   | { readonly type: 'line'; readonly pane: 'eventLog' | 'messages'; readonly offset?: number }
   | { readonly type: 'violation'; readonly index: number; readonly offset?: number }
   /** A page whose content a function computes, such as the page about the run. */
@@ -95,7 +95,7 @@ type Overlay =
       readonly type: 'certificate';
       readonly decree: Decree | null;
       readonly offset: number;
-      /** Whether events after the one on the screen count, too. They do for a violation. */
+      /** Whether the explanation also uses events after the one shown. This is set when it explains a violation. */
       readonly isOfWholeRun?: boolean;
     };
 
@@ -166,7 +166,7 @@ export type Tour = {
   /** The name of the current step. */
   readonly step: string;
   readonly isDone: boolean;
-  /** The film that Amy proposes, as the student has chosen it. */
+  /** The value (a film title) that the student chose for the node Amy to propose. */
   readonly film: string;
   /** Says why the task can no longer be completed, and how to return; else null. */
   readonly offTrackReason: string | null;
@@ -175,8 +175,8 @@ export type Tour = {
 };
 
 /**
- * Leads through a finished run step by step: a lecture, a scenario, or a question with its answer. Rows above the
- * screen explain each step.
+ * A step-by-step walkthrough of a finished run: a lecture, a scenario, or a question with its answer. Rows at the top
+ * of the terminal explain each step.
  */
 export type Guide = {
   /** The title, shown before the number of the step. */
@@ -207,7 +207,7 @@ export type GuideStep = {
   readonly event: number | null;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;
-  /** The run to which the step belongs, if it is not the open run. This run opens first. */
+  /** The run to open before this step is shown, if the step belongs to a different run than the open one. */
   readonly target?: HomeTarget;
 };
 
@@ -215,11 +215,11 @@ export type PlayList = 'messages' | 'timers' | 'friends';
 /** A part of the playground that can have the focus: a list, or the diagram while it is open. */
 export type PlayPane = PlayList | 'diagram';
 
-/** The view of the playground: the focused list, the selected lines, and the scroll position of the story. */
+/** The view of the playground: the focused list, the selected lines, and the scroll position of the move history. */
 export type PlayView = {
   readonly focus: PlayPane;
   readonly selected: { readonly [list in PlayList]: number };
-  /** Number of rows between the end of the story and the last visible row. */
+  /** Number of rows by which the move history is scrolled back from its end. */
   readonly historyScrollRows: number;
   /**
    * Whether the user has switched from the scenario to free play. This cannot be derived from the moves, since they
@@ -447,7 +447,7 @@ export type ParsedCommand =
       readonly commands: readonly ScreenCommand[];
       /** New settings of the focused pane. The level applies to all panes. */
       readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
-      /** The effect of the equivalent key, if the command has one. */
+      /** If the command does the same as a key press, the effect of that key. */
       readonly effect?: KeyEffect;
     }
   | { readonly ok: false; readonly reason: string };

@@ -1,6 +1,6 @@
 /**
- * The three checks of the course, for a run that may still continue. They judge only the learners' output, not the
- * protocol.
+ * The three checks that the university course applies to an atomic broadcast: same order, only proposed values, all
+ * values learned. They judge only the learners' output, not the protocol, and also work on a run in progress.
  */
 import { textOfBytes } from '../paxos/broadcast/value-bytes.js';
 import type { ValueCount } from './learned.js';

@@ -6,13 +6,13 @@ export type GlossaryTerm = {
   readonly word: string;
   readonly text: string;
   readonly screenLocation: string;
-  /** Questions that the text answers, for the search. */
+  /** Questions that a user might type into the search to find this term. */
   readonly searchWords?: string;
-  /** Words that find the question whose run shows the term. By default the term and its text are searched for. */
+  /** A search query that picks the demo for this term from the "Questions" section. Defaults to `word` and `text`. */
   readonly runWords?: string;
 };
 
-/** Returns the term as a question with its answer, which the search finds like any other question. */
+/** Turns a term into a question and answer, so that the search can treat it like any other question. */
 export const questionAbout = ({ word, text, searchWords = '' }: GlossaryTerm) => ({
   topic: 'Words',
   question: `What does "${word}" mean?`,

@@ -80,7 +80,7 @@ function parseJsonOrUndefined(text: string): unknown {
   }
 }
 
-// Typed requests: "write 3 hello" means {"type": "write", "key": 3, "value": "hello"}.
+// Shorthand that the user types for requests: "write 3 hello" means {"type": "write", "key": 3, "value": "hello"}.
 
 /** The fields of each request, in the order in which they are typed. */
 const fieldsByRequest: {

@@ -23,7 +23,7 @@ export type ValueCount = { readonly count: number; readonly firstValue: string |
 export type LearnedValuesView = {
   /** Number of submitted values. A value counts as often as it was submitted. */
   readonly submittedCount: number;
-  /** Number of planned values that clients have not submitted yet, including clients that start later. */
+  /** Number of planned values not submitted yet, including those of clients that start later. */
   readonly unsubmittedCount: number;
   /** The highest number of lines that any one learner has printed. */
   readonly orderedLineCount: number;
@@ -72,9 +72,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients exit by themselves after their last value, as the course's programs do. Normally, the
-     * unacknowledged values of a client count as abandoned when it exits. With this flag, they do not if the client
-     * exits by itself.
+     * Whether clients exit on their own after their last value, as the students' programs do. A client's unacknowledged
+     * values normally count as abandoned on any exit. With this flag, they do only if the client was stopped or killed.
      */
     private readonly mayEnd = false,
   ) {

@@ -14,7 +14,7 @@ import type { Workload } from '../paxos/workload.js';
 import { plainResult } from './recorded-words.js';
 import { formatQuantity, formatList } from './words.js';
 
-/** Maximum length of a displayed operation. Operations of a generated load are padded, and so exceed it. */
+/** Maximum length of a displayed operation. The load generator pads its operations, so they are often longer. */
 const shownOperationLengthMax = 40;
 const shownCommandsMax = 3;
 
@@ -148,8 +148,8 @@ export function logRecordWords(record: LogRecord, ballotText: BallotFormatter): 
 }
 
 /**
- * Describes an effect. Scenarios contain these words, too. If you change a word, add the old one to
- * src/sim/scenario/released-wording.ts, since older scenarios expect it.
+ * Describes an effect. Scenario files quote these texts and compare them on replay. If you change one, add the old
+ * wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
  */
 export function logEffectWords(
   effect: LogEffect,
@@ -191,7 +191,7 @@ export function logEffectWords(
   }
 }
 
-/** Formats slots in any order as ranges, such as "slots 3-5, 8". */
+/** Sorts the slots and formats them as ranges, such as "slots 3-5, 8". */
 export function formatSlots(slots: readonly number[]): string {
   const ordered = [...new Set(slots)].sort((a, b) => a - b);
   const ranges: { first: number; last: number }[] = [];

@@ -33,8 +33,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // `key.part` numbers the messages of a step, so `id` is at most `first + key.part`. A higher `id` means that the
-    // trace contains the step twice. The index then points to the second copy.
+    // A step's messages get consecutive ids from `first`, and `key.part` is the position within the step. So an id
+    // above `first + key.part` means that the trace contains the step twice. The index then points to the second copy.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -75,12 +75,12 @@ export class MessageIndex<Message extends IndexedMessage> {
 const isSameStep = (one: MessageKey, other: MessageKey): boolean =>
   one.step === other.step && one.from === other.from && one.incarnation === other.incarnation;
 
-// Messages that their receivers hold until the user releases them, the oldest first.
+// Messages held at their receivers until the user releases them. The oldest is listed first.
 
 export type HeldMessageCopy = {
-  /** A number that increases by one for each copy. */
+  /** A number that increases by one for each held copy of a message. */
   readonly id: number;
-  /** The receiver that holds the copy. */
+  /** The receiver at which the message is held. */
   readonly node: NodeId;
   readonly key: MessageKey;
   /** The content; null until the sending step is reported. */

@@ -1,6 +1,6 @@
 /**
  * Messages on the screen and in commands: their names, their content in a few words, and the reasons for refusals. The
- * names come from the papers, without the prefixes of the code.
+ * names are those of the papers: "prepare", not the internal `slot-prepare`.
  */
 import { type BallotFormatter, nodeId } from '../paxos/ballot.js';
 import { answersOf } from '../paxos/command.js';

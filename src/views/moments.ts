@@ -9,7 +9,7 @@ import { createEventLog } from './sentences/event-log.js';
 export const momentExamples =
   'a time (2.0s), a slot (slot 7), a ballot (1.p2), an event (event 92) or text from the event log';
 
-/** Returns examples that fit a run. The slot and the ballot are those of its first proposal, if it has one. */
+/** Like `momentExamples`, but with the slot and ballot of the run's first proposal, if it has one. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
   const others = 'an event (event 92) or text from the event log';
   let configuration: ClusterLayout | null = null;
@@ -85,6 +85,6 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/** The search needs only the turning points and event log lines of the latest record, so these limits are small. */
+/** The search looks only at what the latest record produced, so these limits can be small. */
 const turningPointsMax = 20;
 const linesMax = 100;

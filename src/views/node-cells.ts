@@ -159,7 +159,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/** Longer than any row. The table cuts an answer to the room that it has. */
+/** This limit is longer than any row, since the table itself cuts an answer to fit. */
 const answerLengthMax = 400;
 
 /** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
@@ -167,7 +167,7 @@ function clientProgressText({ client }: NodeView): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
-  // A load pads its values with dots. An ellipsis in their place would look as if the table had cut the answer.
+  // The load generator pads values with dots. Show their count, since "..." would look like a truncated answer.
   const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
   return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
@@ -175,7 +175,7 @@ function clientProgressText({ client }: NodeView): string {
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
-/** Returns a text such as "1/2 done", or "1,204 done" for large numbers. A narrow cell then cuts only the word. */
+/** Returns "1/2 done", or "1,204 done" for large numbers. The word is last, so a narrow cell cuts it first. */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
   return `${formatThousands(answeredOperations)}${invokedOperations < 1_000 ? `/${invokedOperations}` : ''} ${word}`;

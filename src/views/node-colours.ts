@@ -1,6 +1,6 @@
 /**
- * Colours of nodes. All colours are readable on white and on black. The contrast is at least 3.4 with 256 colours, and
- * as good as possible with basic colours.
+ * Colours of nodes. All are readable on white and on black. The contrast ratio is at least 3.4 on a 256-colour
+ * terminal, and as high as possible on a terminal with only the basic colours.
  */
 import type { NodeId } from '../paxos/ballot.js';
 

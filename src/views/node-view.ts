@@ -78,12 +78,12 @@ export type Wait = {
   /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
   readonly words: string;
   readonly setAtMs: number;
-  /** The upper bound of the timer's random delay, at full pace. */
+  /** The upper bound of the timer's random delay, before any slow-motion factor is applied. */
   readonly maxMs: number;
 };
 
 export type HostedNodeView = {
-  /** Number of client requests to this node since the start of the run, even before a restart. */
+  /** Number of client requests to this node since the start of the run. A restart does not reset it. */
   readonly requestCount: number;
   readonly answeredCount: number;
   /** The latest line that the program logged. A line on standard output counts too, if it is not a message. */
@@ -178,7 +178,7 @@ export type LogClientView = {
   readonly workload: Workload | null;
 };
 
-/** The state of the log as a whole. The rows of the nodes have the state of each replica. */
+/** The state of the log as a whole. Each replica's own state is in its `NodeView`. */
 export type LogClusterView = {
   readonly settings: LogSettings;
   /** The highest ballot at which a node leads or led. */

@@ -94,7 +94,7 @@ export function membershipOutcome(run: ShownRun): readonly Outcome[] {
   return next === undefined ? [] : [{ text: `new members from slot ${next.from} on`, tone: 'warn' }];
 }
 
-/** Returns the leader, the number of decided and learned values, and the checks of the course. */
+/** Returns the leader, the number of decided and learned values, and the checks of the learners' output. */
 function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
@@ -138,9 +138,9 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// An atomic broadcast can split into two independent runs. Some acceptors may not have stored the configuration, for
-// example because they lost their disks. If these acceptors form a quorum, they could start a second run and decide
-// other values. So they must stay fewer than a quorum.
+// Split-brain danger in an atomic broadcast: acceptors that have not stored the configuration, for example because they
+// lost their disks, must stay fewer than a quorum. Otherwise they could start a second, independent broadcast and
+// decide other values.
 
 /**
  * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
@@ -151,7 +151,7 @@ export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   return unconfigured === null ? null : Math.max(0, phase1QuorumSize(cluster) - 1 - unconfigured.size);
 }
 
-/** Whether the broadcast could split into two runs (see above) if this acceptor restarts with an empty disk. */
+/** Whether restarting this acceptor with an empty disk would let a quorum start a second, independent broadcast. */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
   return unconfigured !== null && unconfigured.add(node).size >= phase1QuorumSize(cluster);
@@ -159,7 +159,7 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
-/** Returns all possible acceptors that have not stored the latest configuration. */
+/** Returns the acceptors, out of all ids up to `acceptorsMax`, that have not stored the latest configuration. */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;
   const configuration = logView === null ? null : currentConfiguration(logView);

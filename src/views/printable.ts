@@ -1,4 +1,4 @@
-/** Makes text from workers, files or users safe for a terminal or a narrow place. */
+/** Escapes text from workers, files or users so that it is safe to print, and shortens text that is too long. */
 
 /** Matches control characters, line separators, and characters that reverse or hide text. */
 const unprintableCharacters = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;

@@ -12,7 +12,7 @@ import { sentCopiesCount } from './node-steps.js';
 import { emptyClientView, emptyReplicaView, higherSlot, type LogClusterView, type MutableNode } from './node-view.js';
 import { update } from '../paxos/update.js';
 
-/** Adds the fields of a replica or client to a new row. */
+/** Adds the replica or client fields to a new node view. */
 export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
   node.hasAssignedRole = true; // A replicated log has no role messages, so every node has its role from the start.
   if (!node.roles.includes('client')) node.replica = emptyReplicaView;

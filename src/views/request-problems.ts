@@ -61,7 +61,7 @@ function nodesInRequest(request: NetworkRequest) {
 
 // Network faults and planned crashes.
 
-/** Limit for delays, the same as in presets. At the slowest pace such a delay still fits into a timer. */
+/** Limit for delays, the same as in presets. Even stretched by the slowest pace, it does not overflow a timer. */
 const delayLimitMs = 3_600_000;
 
 export const unknownNodeText = (node: NodeId): string => `there is no node ${node} in this cluster`;
@@ -221,10 +221,7 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
-/**
- * For each request, the phases in which the request is refused, with the reason. The reason is shown after the node's
- * label.
- */
+/** For each request, the process states in which it is refused, and why. The reason is shown after the node's label. */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {
     starting: 'is running already',

@@ -72,7 +72,7 @@ export class RunCostFold {
   private servers: ReadonlySet<NodeId> = new Set();
   private messageCount = 0;
   private requestCount = 0;
-  /** Whether the final reads have begun. Later requests and messages do not count. */
+  /** Whether the workload's closing reads (`"final":true`) have begun. Later traffic is left out of the cost. */
   private isOver = false;
   private answerTimes = new TimeSamples();
   private spreadTimes = new TimeSamples();
@@ -101,7 +101,7 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /** Number of acknowledged values that some node has not shown yet. The times in `cost` do not include them. */
+  /** Number of acknowledged values that not every node has returned in a read yet. The times in `cost` omit them. */
   get spreadingCount(): number {
     return this.spreading.size;
   }

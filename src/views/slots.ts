@@ -1,6 +1,6 @@
 /**
- * Computes the slots of a replicated log from its trace. A slot has its proposals with their ballots and acceptors, the
- * decision, and the replicas that executed the slot. Only the latest slots are kept.
+ * Computes the slots of a replicated log from its trace. For each slot, it tracks the proposals (ballot and acceptors),
+ * the decision, and the replicas that executed it. Only the latest slots are kept.
  */
 import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } from '../paxos/ballot.js';
 import { isSingleDecreeRecord, type LogRecord } from '../paxos/effect.js';
@@ -262,7 +262,7 @@ export function currentProposal({ proposals, decision }: SlotView): SlotProposal
   return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, acceptedBy: [] };
 }
 
-/** Returns the leader of a ballot. The ballot contains its member id. */
+/** Returns the leader of a ballot. The ballot contains the leader's member id. */
 export const leaderOfBallot = (ballot: Ballot): NodeId => nodeOfMemberId(ballot.node);
 
 // Finds the client that sent a command. A client chooses a new session number at each start, and its commands contain

@@ -1,4 +1,4 @@
-/** Computes throughput and latency for each second from the trace: answered operations and decided slots. */
+/** Computes per-second statistics from the trace: answered operations, decided slots and latency. */
 import type { NodeId } from '../paxos/ballot.js';
 import type { RunCost } from '../schema/run-cost.js';
 import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../schema/trace.js';
@@ -32,7 +32,7 @@ export type TrafficView = {
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns the average of the latest seconds, including the current one. */
   currentTraffic(atMs: number): CurrentTraffic;
-  /** Returns the cost of a run of hosted programs; null for all other runs. */
+  /** Returns the message count and response times if the nodes are users' own programs; else null. */
   cost(): RunCost | null;
   /** Whether any fault has occurred so far. This is tracked only for hosted programs, and is true in all other runs. */
   readonly hadFaults: boolean;
@@ -52,7 +52,7 @@ export type UpdatableTrafficView = TrafficView & {
 };
 
 const keptSecondsMax = 120;
-/** Number of latest seconds for which each latency is kept. For older seconds, only the percentiles are kept. */
+/** Latency histograms are kept for this many recent seconds. Older seconds keep only their percentiles. */
 const latencyRetentionSeconds = 5;
 /** Limit for the pending operations. Above this limit, the oldest operations are dropped. */
 const openOperationsMax = 50_000;
@@ -74,7 +74,7 @@ export function createTrafficView(): UpdatableTrafficView {
 class TrafficFold implements UpdatableTrafficView {
   invokedOperations = 0;
   answeredOperations = 0;
-  /** The seconds in ascending order. */
+  /** One bucket of statistics per second, oldest first. */
   private readonly seconds = new Map<number, MutableSecond>();
   /** Start times of pending operations, by client and sequence number. */
   private readonly open = new Map<NodeId, Map<number, number>>();
@@ -220,7 +220,7 @@ class TrafficFold implements UpdatableTrafficView {
       slots += each.decidedSlots;
       if (each.latencies !== null) all.merge(each.latencies);
     }
-    // The first and the current second are incomplete. So the rates are computed from the exact time span.
+    // The current second is not over yet, so the rates are computed from the exact time span.
     const spanMs = Math.max(250, atMs - from * 1_000);
     return {
       operationsPerSecond: (answered * 1_000) / spanMs,

@@ -13,7 +13,7 @@ const answerEffects: ReadonlySet<Effect['type']> = new Set<Effect['type']>([
   ...(['adopted', 'leader-changed', 'configured'] as const),
 ]);
 
-/** Returns the waits of a node after a step. There is at most one for each type of timer. */
+/** Returns the timers that a node is waiting on after a step, at most one of each type. */
 export function waitsAfterStep(
   before: readonly Wait[],
   { input, effects, atMs }: StepRecord,
@@ -54,7 +54,7 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
-/** Whether the timer belongs to the ring election. Any received message counts as progress and ends such a wait. */
+/** Whether the timer belongs to the token-ring leader election, where any received message ends the wait. */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
 /** Whether the timer is one of those that start an election or a search for a leader. */
@@ -62,12 +62,12 @@ const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout
 
 const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.message.type === 'pre-vote';
 
-/** The words for an election timer that limits a running pre-vote. When it fires, the node starts another pre-vote. */
+/** The label of the election timer during a pre-vote. If the timer fires, the node starts another pre-vote. */
 export const preVoteWords = 'pre-vote';
 
 /**
- * Returns the words for a timer, or null if it is not worth showing. Some timers act only if an answer is missing.
- * Their first attempt is not shown, since the answer usually arrives in time.
+ * Returns the label of a timer, or null if it is not worth showing. Some timers only resend an unanswered request. They
+ * are hidden until the first resend, since the answer usually arrives in time.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -147,13 +147,13 @@ function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView
   return leader === null && (timer.type === 'acceptor-probe' || isMember);
 }
 
-/** Returns a text such as "6 s", or "0.4 s" in the last second. */
+/** Formats the remaining time: "6 s", or "0.4 s" if less than a second is left. */
 export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
 /**
- * Returns a text such as "retries in 6 s". If that is too long, returns "retry 6s" or "wait 12s". The bare "in 6 s" is
- * only for a node that has yet to ask, since a client's cell continues with "asks 55".
+ * Returns a text such as "retries in 6 s". If that is too long, returns "retry 6s" or "wait 12s". "asks in 6 s" shrinks
+ * to "in 6 s" instead, since a client's table row goes on with its value: "in 6 s  asks 55".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
@@ -162,7 +162,7 @@ export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: numbe
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 
-/** Groups the waiting nodes by the text of their next wait. The shortest wait comes first. */
+/** Groups the waiting nodes by their next countdown, such as "retries in 6 s". The shortest comes first. */
 export function waitingNodes(moment: Moment): ReadonlyMap<string, readonly NodeId[]> {
   const waits = [...moment.cluster.nodes.values()].flatMap((node) =>
     currentWaits(node, moment)

@@ -1,11 +1,11 @@
-/** Finds texts by words that the user typed, such as a question in free wording. */
+/** Full-text search for free-form queries, such as a question in the user's own words. */
 
 export type SearchedText = {
   readonly title: string;
   /** Alternative titles and keywords, separated by commas. They count as much as the title. */
   readonly words?: string;
   readonly text: string;
-  /** Factor for the rank of this kind of text. The default is 1. */
+  /** Multiplies this text's search score. The default is 1. */
   readonly weight?: number;
 };
 

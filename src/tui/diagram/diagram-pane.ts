@@ -68,7 +68,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const page = window.page(room);
   const layout = configuration === undefined ? null : cachedDiagramLayout(state, facts, view, configuration, width);
   const evidence = shownEvidence(state);
-  // The playground has no running clock, so it gets no lines about waiting nodes. Nor does the evidence of a violation.
+  // Lines about waiting nodes are left out in the playground (it has no running clock) and in a violation's evidence.
   const newest = window.follows && state.screen !== 'play' && evidence === undefined ? page.items.at(-1) : undefined;
   const waiting = layout === null || newest === undefined ? [] : waitingLines(newest, layout, facts);
   const drawnRows =
@@ -197,8 +197,8 @@ function paintColumnNames(layout: DiagramLayout, state: State): string {
 
 const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : nodePaint(node));
 /**
- * Splits the lifelines of a row into parts with one style each. Lifelines are dim. Lost messages have the colour of
- * errors, and arrows have the colour of their node.
+ * Splits the drawing in a row into parts with one style each: lifelines are dim, lost messages have the error colour,
+ * and arrows have the sender's colour.
  */
 const lifelinePattern = new RegExp(
   `[${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone} ` +

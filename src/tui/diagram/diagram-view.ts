@@ -46,7 +46,7 @@ const skippedPaintsMax = 6;
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/** In a flood of events, the diagram skips some events. It adds them once this many paints in a row had no flood. */
+/** The diagram skips events that arrive too fast. It adds them after this many consecutive paints at a normal rate. */
 const calmPaintsBeforeCatchUp = 12;
 
 /** Whether the last paint can be shown again. Each new second and each action of the user requires a new paint. */
@@ -268,12 +268,12 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
 }
 
 /**
- * Formats a row of a violation's evidence, without the nodes that have no part in it. Below a row that proves the
- * violation, a marked line says what it proves.
+ * Formats a diagram row for the evidence of a violation, leaving out uninvolved nodes. If the row is part of the proof,
+ * a "!!" line below it explains why.
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // A row without lines takes its sentence from its messages, so it keeps all receivers.
+  // A row without event log lines is described by its messages, so keep even those sent to uninvolved nodes.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

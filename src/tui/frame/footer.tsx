@@ -20,7 +20,7 @@ type Props = { readonly state: State; readonly facts: RunFacts };
  * footer is updated only when `state` changes: after a key press, and once a second.
  */
 export function Footer({ state, facts }: Props) {
-  // biome-ignore lint/correctness/useExhaustiveDependencies: see above.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `facts` is left out so that the hints stay readable.
   return useMemo(() => <FooterContent state={state} facts={facts} />, [state]);
 }
 
@@ -51,14 +51,14 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit. If there is too little room, the last hints are dropped, but never the hint for help.
- * In a playground or beside a guide, the hints for the home screen, the next question and a violation also stay, since
- * many of these users are new.
+ * Selects the key hints that fit. If room is short, the last hints are dropped, but never the one for help. The
+ * playground and step-by-step guides are often used by beginners, so they also keep the hints for the home screen, the
+ * next question and a violation's evidence.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);
-  // While a past event is shown, the keys that go to other events come first. In a list, the keys of the list come
-  // first.
+  // At a past event or in a simulation, the time-travel hints move to the front, unless a list page is open and needs
+  // the room for its own keys.
   const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
   const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
   // After a decision, the keys that explain it or open the next decree move to the front.
@@ -136,7 +136,7 @@ function InputLineAndHint({ state, facts, line }: InputProps) {
   );
 }
 
-/** The part of the typed text around the cursor that fits, with the character at the cursor inverted. */
+/** Shows as much of the typed text as fits, scrolled to the cursor. The cursor is drawn in inverse video. */
 function TypedText({ line, columns }: { readonly line: InputLine; readonly columns: number }) {
   const characters = [...line.text];
   const atCursor = characters[line.cursor] ?? ' ';

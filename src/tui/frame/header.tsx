@@ -138,7 +138,7 @@ function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly 
   return kind === 'live' && !mayControl ? [{ text: 'view only', look: looks.accent }] : [];
 }
 
-/** Segments that name the past event on the screen, and the key that returns to the present. */
+/** Header segments that say which past event is shown, and which key returns to the present. */
 function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, kind }: RunFacts): readonly Segment[] {
   if (viewedEvent === null) return [];
   const kept = events.discarded === 0 ? '' : ` (kept from ${events.first} on)`;
@@ -193,8 +193,8 @@ function elapsedText(elapsedMs: number): string {
 }
 
 /**
- * If a node's trace records are overdue by this time, the header says so. Workers send records at least every 50 ms, so
- * the node must be paused or broken.
+ * The header warns if a node's trace records are more than this late. Workers send records at least every 50 ms, so the
+ * node must be paused or broken.
  */
 const verdictDelayMaxMs = 1_500;
 
@@ -216,8 +216,8 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 const wideHeaderColumnsMin = 120;
 
 /**
- * Number of additional rows for the header: 1 if an important sentence does not fit into one row. On a narrow screen,
- * every past event has this additional row, so that the screen does not jump while the user steps through events.
+ * Number of extra header rows: 1 if an important sentence does not fit into one row. A narrow screen always has the
+ * extra row while it shows a past event, so that the layout does not jump as the user steps through events.
  */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
@@ -235,7 +235,7 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The verdict may be a moment older than the node table, which then shows a leader already.
+  // The verdict may lag behind the node table, so the election is over only when both show a leader.
   const hasLeader = cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
   return nodesOf(facts).every(

@@ -27,8 +27,8 @@ export type Layout = {
     readonly cellsPerRow: number;
   };
   /**
-   * Number of rows for the traffic of a replicated log, including their title. The number is 0 without traffic or
-   * without room.
+   * Number of rows for a replicated log's traffic statistics, including the title. It is 0 if there is no traffic or no
+   * room.
    */
   readonly statisticsRows: number;
   /** Number of rows for the panes, including their titles, and how the panes share these rows. */
@@ -116,10 +116,7 @@ function headerRowsFor(rows: number): number {
   return rows >= 14 ? 2 : 1;
 }
 
-/**
- * Height that the node table leaves for the panes if possible. On a screen of 24 rows the log has at least five lines
- * and its title.
- */
+/** Preferred height of the panes below the node table. On a 24-row screen, the log gets a title and 5 or more lines. */
 const livePaneRowsWanted = (rows: number): number => Math.max(livePaneRowsMin(rows), Math.floor(rows / 3));
 const livePaneRowsMin = (rows: number): number => (rows >= 20 ? 6 : Math.max(3, Math.floor(rows / 3)));
 
@@ -140,7 +137,7 @@ function nodeTableLayout(options: {
   return { shape: cells <= rowsMax + 2 ? 'cells' : 'all-cells', rows: cells <= rowsMax + 2 ? cells : allCells };
 }
 
-/** Spreads the cells evenly over the rows that they need, so that they are as wide as possible. */
+/** Returns the cells per row that fill the rows evenly, for wider cells: 6 cells become 3 + 3, not 5 + 1. */
 const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
   Math.ceil(cellCount / Math.max(1, Math.ceil(cellCount / cellsPerRowMax))) || cellsPerRowMax;
 
@@ -189,7 +186,7 @@ export function activeViewOf(state: State): ActiveView {
 
 export const yesNoText = ' y/N ';
 
-/** The most rows that the footer may take. On the lowest screen, this leaves a header, one node and a small pane. */
+/** Maximum height of the footer. Even the shortest screen keeps room for a header, one node and a small pane. */
 const footerRowsMax = ({ rows }: State): number => (rows < 20 ? 4 : 6);
 
 export const questionSize = (state: State) => ({

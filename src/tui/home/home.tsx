@@ -69,8 +69,8 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 }
 
 /**
- * Width of the column of names in the group of a line: the longest name in sight. A name that takes more than half of
- * the room does not count, and its title begins further to the right.
+ * Width of the name column for the group that contains line `index`: the width of the group's longest visible name. A
+ * name wider than half the room is ignored, and pushes its entry's title to the right.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;
@@ -107,7 +107,7 @@ function HomeRow({ line, columns, nameColumns, glyphs }: HomeRowProps) {
   );
 }
 
-/** The heading of a group. A rule fills its row, so that it differs from an entry even without colour. */
+/** A group heading, padded with a horizontal line so that it stands out from the entries even without colour. */
 const ruledText = (text: string, columns: number, { horizontalLine }: Glyphs): string =>
   `${text} ${horizontalLine.repeat(Math.max(0, columns - widthOf(text) - 1))}`.trimEnd();
 
@@ -263,14 +263,11 @@ function sectionSummary(name: SectionName, shown: readonly HomeEntry[], isWhole:
   return entries.length === 1 ? first.title : `${first.title}, and ${formatQuantity(entries.length - 1, 'other')}`;
 }
 
-/** Minimum width of the list if the details stand beside it. Most questions fit into this width. */
+/** Minimum width of the list when the details are beside it. Most entries of the "Questions" section fit into it. */
 const listColumnsMin = 80;
 const detailColumnsMin = 44;
 
-/**
- * Divides the home screen: the list stands below a title, and the details of the chosen entry stand beside or below the
- * list.
- */
+/** Lays out the home screen: a title, the list below it, and the chosen entry's details beside or below the list. */
 export function homeLayoutOf(columns: number, rows: number) {
   const isBeside = columns >= listColumnsMin + detailColumnsMin;
   const listColumns = isBeside ? Math.max(listColumnsMin, Math.floor(columns * 0.58)) : columns;

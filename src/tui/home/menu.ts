@@ -63,8 +63,8 @@ export type ShownEntries = {
  * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the first
  *   group of the section "Questions".
  *
- * A filter of several words might be a question. While entries are still loading, the best answer might be missing. So
- * until then, such a filter is compared only with names and titles.
+ * A filter of several words may be a question whose best answer has not loaded yet. To avoid showing a worse answer, it
+ * is matched only against names and titles until all entries are loaded.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -84,7 +84,7 @@ export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
     const questions = ordered.filter(({ section }) => section === 'Questions');
     return { entries: questions.filter(({ group }) => group === questions[0]?.group), match: 'none' };
   }
-  // Removes entries that occur twice. A preset may be in two sections, and a question may belong to several words.
+  // Removes duplicates: a preset may be listed in two sections, and a question under several glossary terms.
   const keys = found.map(({ title, target }) => `${title} ${shellCommandOf(target)}`);
   return {
     entries: found.filter((_, index) => keys.indexOf(keys[index] ?? '') === index),
@@ -152,7 +152,7 @@ export function chooseNextSection(home: Home, direction: Direction): Home {
   };
 }
 
-// The target of an entry. The command line has words for each kind of target.
+// A target is what an entry opens. Every target can also be opened from the shell (see `shellCommandOf`).
 
 export type HomeTarget =
   /**
@@ -168,11 +168,11 @@ export type HomeTarget =
   /** A deliberately broken version of Paxos, by its name. */
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
-  /** A task of the tour or a challenge, by its name. `film` is the example that the student chose in the first task. */
+  /** A tour task or a challenge, by its name. `film` is the value that the student proposed in the first task. */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * A question, by its number. `withoutRule` is 0 for the correct protocol, 1 for the first broken version of the
-   * question, and so on.
+   * An entry of the "Questions" section, by its number. `withoutRule` says which of the question's Paxos rules the
+   * nodes break, counting from 1. With 0, they break none.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A shipped lecture by its name, or a file. Steps count from 0. */
@@ -185,7 +185,7 @@ export function shellCommandOf(destination: HomeTarget): string {
   return `paxos-tui ${shellQuoted(shellArguments(destination))}`.trimEnd();
 }
 
-/** Arguments of the program. The name comes last. */
+/** Returns the `paxos-tui` arguments that open the target. */
 function shellArguments(destination: HomeTarget): readonly string[] {
   switch (destination.type) {
     case 'preset':

@@ -1,6 +1,6 @@
 /**
- * Parses the commands that the user types after `:`. The commands use the same words as the keys and the program's own
- * command line.
+ * Parses the commands that the user types after `:`. Their wording follows the key hints and the program's shell
+ * commands.
  */
 import { requestRejected } from '../../schema/session.js';
 import { paceNames } from '../../faults/pace.js';

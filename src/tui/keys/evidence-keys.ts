@@ -83,8 +83,8 @@ function showNextViolation(state: State, { verdict }: RunFacts): Transition {
 }
 
 /**
- * Checks whether there is a decision to explain. For this, a decided node or slot must be selected, or the screen
- * must show a violation in one slot or decree.
+ * Checks whether there is a decision to explain: either the selected node or slot has one, or the screen shows a
+ * violation in a single slot or decree.
  */
 const mayExplainDecision: Permission = (state, facts) => {
   const { unavailableReasons, openDecree } = protocolScreenOf(facts);
@@ -168,8 +168,8 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 }
 
 /**
- * Returns the reason why a slot cannot be explained, or null if it can. The list of slots drops old slots, but the
- * timeline may still have their events. So a dropped slot is never refused.
+ * Returns the reason why a slot cannot be explained, or null if it can. An old slot that the slot list has dropped
+ * always gets null, since the timeline may still have the events that explain it.
  */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {

@@ -1,4 +1,4 @@
-/** Keys of the input line, and what Enter does with the typed text. This file also handles the answers to questions. */
+/** Key bindings for the input line and for yes/no prompts, and what Enter does with the typed text. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { filterExample } from '../diagram/diagram-pane.js';
 import { nodeLabelIn, nodeNamed, nodeOf, nodesOf, type RunFacts } from '../facts.js';

@@ -168,7 +168,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   }
   if (state.screen === 'home') return transitionTo({ ...state, home: withoutHomeFilter(state.home) });
   if (backgroundSearch !== null) return transitionTo({ ...state, backgroundSearch: null });
-  // Searches and filters end one by one, beginning with the focused pane.
+  // Each Esc clears one search or filter, starting with the focused pane.
   const lists =
     focusedList(state) === 'eventLog' ? (['eventLog', 'messages'] as const) : (['messages', 'eventLog'] as const);
   for (const pane of lists) {

@@ -236,8 +236,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * The footer hint for the key `]` while a question is open. The key first opens the same run with one rule of Paxos
- * removed. After the last such run, it opens the next question.
+ * The footer hint for the `]` key while a demo from the "Questions" section is open. `]` first steps through variants
+ * of the demo that each omit one rule of Paxos, and then opens the next question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -245,7 +245,7 @@ export function nextQuestionHint({ guide }: State): string | null {
   return next.withoutRule === 0 ? 'next question' : 'one rule missing';
 }
 
-/** Opens the next or the previous target of the same kind. */
+/** Opens the next or previous item of the kind that is open, such as the next preset or tour step. */
 export function openAdjacentTarget(state: State, facts: RunFacts, direction: Direction): Transition {
   const { openedTarget, home } = state;
   if (openedTarget === null) return transitionTo(state);
@@ -287,11 +287,11 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the next or previous target of the same kind, for the keys `]` and `[`. The keys move through one section of
- * the home screen.
+ * Returns the home screen item that `]` or `[` opens: the next or previous one of the same kind (such as a preset) in
+ * the same section.
  *
- * Several sections may list the running target. The keys then prefer the section from which the user opened it.
- * Otherwise they use the last of these sections, since only the last section lists all steps of the tour.
+ * If several sections list the open item, the section from which the user opened it wins. The fallback is the last of
+ * them, which matters for tour steps: only the last section lists them all.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

@@ -97,7 +97,7 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
-        return viewedEvent === null ? 'freeze' : ''; // While frozen, no hint: E returns to the present.
+        return viewedEvent === null ? 'freeze' : ''; // No hint while frozen: the E key unfreezes.
       },
       label: 'stop or start the clock of a simulation; in a live run: freeze the screen',
       effect: toggleClock,
@@ -148,9 +148,7 @@ export const timeKeys: KeySection = {
 /** The event that the screen shows. In the present, this is the newest event. */
 const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent ?? events.total;
 
-/**
- * The event at which stepping forward or back starts: that of the selected diagram row, else the event on the screen.
- */
+/** The event that the step keys move from: the selected diagram row's event if there is one, else the event shown. */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
@@ -209,10 +207,7 @@ function toggleClock(state: State, facts: RunFacts): Transition {
   return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
 }
 
-/**
- * Plays past events, beginning with the event on the screen. In the present, playback begins with the first event. If
- * events are being played, pauses the playback.
- */
+/** Starts or pauses playback. Playback starts at the past event shown, or at the first event if none is shown. */
 function togglePlayback(state: State, facts: RunFacts): Transition {
   if (state.playbackSpeed !== null) return transitionTo({ ...state, playbackSpeed: null });
   const { state: there, commands } = goToEvent(state, facts, state.atEvent ?? facts.events.first);
@@ -249,7 +244,7 @@ export const clockCommandUsage: readonly string[] = [
   'compare',
 ];
 
-/** Parses a command of the clock. Returns null for other commands. */
+/** Parses a `:` command that controls time, such as `goto` or `stop clock`. Returns null for other commands. */
 export function parseClockCommand(
   verb: string,
   words: readonly string[],

@@ -72,7 +72,7 @@ function HelpRow({ line: { keys, text }, columns }: { readonly line: HelpLine; r
 export type HelpLine = {
   readonly keys: string;
   readonly text: string;
-  /** More words by which the search finds the line. */
+  /** Extra search keywords for this line. */
   readonly hint?: string;
 };
 
@@ -170,11 +170,14 @@ const playWordHelp: readonly HelpLine[] = [
   ...diagramHelp,
 ];
 
-/** The scopes of the evidence and of a guide, as far as they are open behind the help. */
+/** The key groups to list first: those of the violation evidence or step-by-step guide, if one is open. */
 export const stepScopes = ({ evidence, guide }: State): readonly KeyScope[] =>
   evidence !== null ? ['evidence'] : guide !== null ? ['guide'] : [];
 
-/** Returns the lines that contain every word of the query, each below its heading. Keys of `first` come first. */
+/**
+ * Returns the help lines that contain every word of the query, each below its heading. Key bindings with a scope in
+ * `first` are listed first.
+ */
 export function helpLines(
   query: string,
   screen: State['screen'] = 'run',
@@ -194,7 +197,7 @@ export function helpLines(
   });
 }
 
-/** Scopes whose keys the help lists: the scopes of the screen, and the scopes of views that can be opened from it. */
+/** The key scopes (places where a key works) in each screen's help: its own, and those of the views it can open. */
 const keyScopesByScreen = {
   home: ['home', 'everywhere', 'help', 'input', 'question'],
   play: ['play', 'in-flight', 'friends', 'everywhere', 'pages', 'help', 'input', 'question'],
@@ -212,8 +215,8 @@ function keysText(keys: readonly string[]): string {
 type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine[] };
 
 /**
- * The keys of a screen. Each meaning is listed once, since some keys have the same meaning in several places. The keys
- * of the evidence and of a guide come first while these are open, and last otherwise.
+ * The key bindings of a screen. A binding that means the same in several places is listed once. The bindings for
+ * violation evidence and for step-by-step guides come first while that view is open, and last otherwise.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];

@@ -459,7 +459,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   ];
 }
 
-/** The result of a branch, in the words of the header. */
+/** Describes the outcome of one branch of a forked simulation, worded as in the header. */
 function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
   const { cluster, slots, traffic, timeline, judge, turns } = way;
   const verdict = judge.verdict();

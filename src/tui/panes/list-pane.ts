@@ -21,7 +21,7 @@ export type PaneOptions = {
   readonly glyphs: Glyphs;
 };
 
-/** Options of a pane that uses a `ListWindow`. If the screen shows a past event, the pane highlights its items. */
+/** Options of a pane that uses a `ListWindow`. The pane highlights the items that belong to `highlightedEvent`. */
 export type WindowPaneOptions<Item extends { readonly id: number }> = PaneOptions & {
   readonly window: ListWindow<Item>;
   readonly droppedCount: number;
@@ -46,7 +46,7 @@ export type ListView = {
   /** The label of the only node that is shown; null if all nodes are shown. */
   readonly onlyNode: string | null;
   readonly level: SentenceLevel;
-  /** Number of items below a paused page; null while the page follows the newest item. */
+  /** Number of newer items below the visible ones; null while the pane follows the newest item. */
   readonly newerCount: number | null;
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
@@ -56,8 +56,8 @@ export type ListView = {
 };
 
 /**
- * Returns the filters of a list. Messages and diagram have their own filter text and search. They share the level and
- * the selected node with the log.
+ * Returns the filters of a list. The message pane and the diagram have their own filter text and search, but share the
+ * event log's level (such as `info`) and node filter.
  */
 export function listSettingsOf(
   { eventLog, selected }: State,

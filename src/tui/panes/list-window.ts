@@ -1,4 +1,4 @@
-/** Positions in lists: how far a key moves, and a window on a list that grows at its end and drops its oldest items. */
+/** Scrolling in lists: cursor movement, and `ListWindow`, a view of a list that keeps only its newest items. */
 
 /** -1 goes up or backwards, 1 goes down or forwards. */
 export type Direction = -1 | 1;
@@ -29,9 +29,9 @@ export const firstVisibleLine = (
 
 export type WindowPage<Item> = {
   readonly items: readonly Item[];
-  /** Items below the page. They are shown if the page has room. */
+  /** The items after `items`. They fill any rows that `items` leaves empty. */
   readonly itemsBelow: readonly Item[];
-  /** Number of matching items among all kept ones. */
+  /** Number of matching items, not counting those that the list has dropped. */
   readonly matchCount: number;
 };
 
@@ -168,8 +168,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Scrolls the page by this many items. The window stops following the end of the list. When the user scrolls to the
-   * end of the window, newer items are added.
+   * Scrolls by this many items, and stops following the end of the list. The window then works on a copy of the items.
+   * When the user scrolls to the end of that copy, newer items are appended to it.
    */
   scroll(by: number, pageItems: number): void {
     this.pause();
@@ -281,8 +281,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns the lines that fit. An item may take several lines. The oldest lines are dropped first, but never the lines
- * of the chosen item. Items below the page fill the remaining rows.
+ * Returns the lines that fit; an item may take several. If there are too many, the oldest lines are dropped, but never
+ * those of the chosen item. If there are too few, `itemsBelow` fills the remaining rows.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

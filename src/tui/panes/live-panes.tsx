@@ -21,7 +21,7 @@ import { Row } from '../frame/rows.js';
 
 /** The data behind the panes, and the scroll position of each pane. */
 export type LivePanes = {
-  /** The past event on the screen. Its lines and messages are marked, and filters never hide them. */
+  /** The past event that the user is viewing. Its lines and messages are marked, and filters never hide them. */
   highlightedEvent: HighlightedEvent | null;
   /** Older lines and messages that match a filter. They are read from the timeline again. */
   olderLines: OlderItems<EventLogLine> | null;
@@ -127,7 +127,7 @@ export function paintLivePanes(
   return log(livePanes.eventLogColumns, livePanes.rows).map((row, index) => `${row}${bar}${right[index] ?? ''}`);
 }
 
-/** Number of lines on a page of that pane, which PgUp and PgDn scroll. */
+/** Number of lines that PgUp and PgDn scroll in the pane. */
 export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
   if (pane === 'diagram') return diagramPageRows(livePanes.rows, true);
   const rows =
@@ -179,8 +179,8 @@ export class ScreenCanvas {
 }
 
 /**
- * Reserves a place for the rows that `paint` returns. The number of rows must stay the same until the next frame of
- * Ink, since the canvas also calls `paint` between two frames.
+ * Reserves a place for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames, when the
+ * layout around the rows cannot change. So `paint` must return the same number of rows until the next frame.
  */
 export function PaintedRows({ canvas, paint }: { readonly canvas: ScreenCanvas; readonly paint: PaintRows }) {
   canvas.setPainter(paint);

@@ -152,8 +152,8 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;
-  // A preset's fixed list of operations is not a load. So the hint to start a load also appears while clients send
-  // those operations.
+  // `load` is only the generated workload, not a preset's fixed list of operations. So this hint also appears while
+  // clients send those operations.
   if (load === null) parts.push(...(mayChange ? [{ text: 'b starts one', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;

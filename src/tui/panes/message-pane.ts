@@ -1,4 +1,4 @@
-/** Paints the messages and their fates as finished rows. Like the log, they are painted outside React. */
+/** Paints the message pane: each message and its delivery state. Like the event log, it is painted outside React. */
 import { formatBallotIn } from '../../views/node-cells.js';
 import type { BallotFormatter } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
@@ -57,7 +57,7 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
 export const messageHasWords = (message: MessageView, words: string, facts: RunFacts): boolean =>
   `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase().includes(words);
 
-/** Paints the messages with their fates. The message of the event on the screen is marked. */
+/** Paints the messages with their delivery states. If a past event is shown, its message is highlighted. */
 export function paintMessages(options: WindowPaneOptions<MessageView>): readonly string[] {
   const { state, facts, window, highlightedEvent, droppedCount, olderItems, width, rows, glyphs, hiddenPanes } =
     options;
@@ -101,7 +101,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
 
 type MessageStyle = {
   readonly width: number;
-  /** Width of the longest detail of a fate in the pane. All rows leave room for it, so that their fates are aligned. */
+  /** Width of the longest `stateDetail`, such as "delayed by 5 ms". All rows reserve it, so that the states line up. */
   readonly detailWidth: number;
   readonly showTimes: boolean;
   readonly wrap: boolean;

@@ -28,8 +28,8 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if the pane contains no further match.
  *
- * At a past event, a search in the message pane always returns false, so that the whole run is searched instead. The
- * pane shows each message's fate as of that event, but the user may be searching for a later fate, such as "lost".
+ * While the user views a past event, the message pane shows each message's state at that time, so it would miss a
+ * message that is "lost" later. A search there always returns false, which makes the caller search the whole run.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -75,8 +75,8 @@ function findMatchInPane(store: Store, pane: LivePane, direction: Direction): bo
   }
 }
 
-// Searches the whole run for lines and messages that the pane has dropped. If the search finds one, the screen goes to
-// its event.
+// Searches the whole run for lines and messages that the pane has dropped. On a match, the screen jumps to the event
+// that produced the match.
 
 /** The plan of a search: which items to read, at which event to start, and how to show a match. */
 type RunSearchPlan<Item> = {
@@ -200,8 +200,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // At a past event with no message selected, `from` is the last message of the page. A backward search then includes
-  // this message.
+  // If the user views a past event and has selected no message, `from` is just the last visible message, so a backward
+  // search must include it.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

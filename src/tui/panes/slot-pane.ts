@@ -32,7 +32,7 @@ type SlotColumnWidths = {
 const stateColumnWidth = 9;
 const pointerWidth = 2;
 
-/** Number of rows for the titles of the columns. A very low pane has no column titles. */
+/** Number of rows for the column titles. A very short pane has none. */
 export const columnTitleRows = (rows: number): number => (rows >= 5 ? 1 : 0);
 
 /** Paints the slots, the newest one at the bottom, below the titles of their columns. */
@@ -200,8 +200,8 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * The slot that the certificate explains: the slot on the open page, else the selected slot, else the last slot that
- * the selected replica executed.
+ * The slot whose decision the `y` key explains: the slot on the open page, else the selected slot, else the last slot
+ * that the selected replica executed.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

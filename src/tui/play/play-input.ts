@@ -1,6 +1,6 @@
 /**
- * Input lines of the playground. The user types a value (the name of a film), a file name, or a command of a scenario
- * or of the dashboard.
+ * The playground's input lines. They take a value to propose (the examples use film titles), a file name, a scenario
+ * command or a dashboard command.
  */
 import type { PlayState } from '../../schema/playground.js';
 import { requestRejected } from '../../schema/session.js';

@@ -20,8 +20,7 @@ import {
 import { historyScrollMax, isFollowingScenario } from './play-rows.js';
 import { currentPlayLayout } from './play-screen.js';
 
-// Checks for the keys of the playground. Each returns one sentence with the reason why the key does not work now, or
-// null.
+// Preconditions of the playground's keys. Each returns a sentence saying why the key does not work now, or null.
 
 type PlayContext = { readonly playView: PlayView; readonly playState: NonNullable<RunFacts['playState']> };
 
@@ -530,7 +529,7 @@ function focusNextList(direction: Direction): KeyEffect {
   });
 }
 
-/** Chooses a line of the focused list. PgUp and PgDn scroll the story or its diagram instead. */
+/** Moves the cursor in the focused list. PgUp and PgDn scroll the move history or the diagram instead. */
 export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
   return plays((state, { playView, playState }) => {
     const { focus } = playView;
@@ -545,7 +544,7 @@ export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
   });
 }
 
-/** Number of rows that one key press scrolls the story. */
+/** Number of rows that one key press scrolls the move history. */
 const historyRowsPerKey = 5;
 
 function scrollHistory(state: State, playView: PlayView, playState: PlayState, direction: Direction): State {

@@ -1,5 +1,6 @@
 /**
- * Paints the rows of the playground: nodes, messages in flight, timers, and the story. The nodes have names of people.
+ * Paints the playground's rows: nodes (often named Amy, Ben and so on), messages in flight, timers, and the move
+ * history, which the screen calls "Story".
  */
 import { proposerText, timerActionText } from '../../views/play-words.js';
 import type { PlayState, PlayNode, PlayedCommand } from '../../schema/playground.js';
@@ -23,7 +24,7 @@ import type { PlayList, PlayView } from '../state.js';
 
 type StyledText = { readonly text: string; readonly paint: Paint };
 
-/** The heading of the list of nodes. Only some scenarios name them like people. */
+/** The heading of the node list: "Friends" if the nodes have names such as Amy, "Nodes" for labels such as a3. */
 const nodeListTitle = ({ friends }: PlayState): string =>
   friends.every(({ name }) => /^[a-z]\d+$/.test(name)) ? 'Nodes' : 'Friends';
 
@@ -53,8 +54,8 @@ export function playListRows(
 }
 
 /**
- * Paints the items around the selected one. The selected item has a pointer. This item is inverted while its list has
- * the focus.
+ * Paints the items around the selected one. The selected item is marked with an arrow, and is shown in inverse video
+ * while its list has the focus.
  */
 function visibleItemRows(
   items: readonly StyledText[],
@@ -289,7 +290,7 @@ export function playHistoryRows(
   });
 }
 
-/** The next step and the last rows of its comment, for the rows below the diagram. */
+/** Paints the scenario's next step below the diagram. If the step's comment is too long, only its end is shown. */
 export function scenarioStepRows(
   state: PlayState,
   playView: PlayView,
@@ -301,7 +302,7 @@ export function scenarioStepRows(
   return [...text, ...Array.from({ length: rows - text.length }, () => ' '.repeat(columns))];
 }
 
-/** Number of rows by which the story can be scrolled back. */
+/** Number of rows by which the move history can be scrolled back. */
 export function historyScrollMax(
   state: PlayState,
   playView: PlayView,

@@ -1,4 +1,4 @@
-/** The screen of the playground. It shows nodes, messages and timers, and the story or its diagram. */
+/** The playground's screen. It shows nodes, messages and timers, and the move history as text or as a diagram. */
 import type { PlayState } from '../../schema/playground.js';
 import { knownByText } from '../../views/words.js';
 import { paintDiagram } from '../diagram/diagram-pane.js';
@@ -103,8 +103,7 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
   return { text: `CHOSEN ${first.proposal}, ${knownByText(first.learnedBy, friends.length)}`, look: looks.good };
 }
 
-// Layout of the playground: the nodes are at the top, and the other lists below them. The story takes the remaining
-// rows.
+// Layout of the playground: the nodes at the top, the other lists below them, and the move history in the rest.
 
 type PlayLayout = {
   /** Number of rows for the nodes, including the title; 0 hides the list. */
@@ -113,12 +112,12 @@ type PlayLayout = {
   readonly nodeDetailRows: number;
   readonly lists: readonly { readonly pane: PlayList; readonly rows: number }[];
   readonly listColumns: number;
-  /** Number of rows for the story, or for the diagram in its place. */
+  /** Number of rows for the move history, or for the diagram in its place. */
   readonly historyRows: number;
   /** Number of rows below the diagram. These rows show the next step, with the comment of the scenario. */
   readonly nextStepRows: number;
   readonly historyColumns: number;
-  /** Whether the story (the history of moves) is beside the lists. */
+  /** Whether the move history is beside the lists. */
   readonly isSideBySide: boolean;
 };
 

@@ -1,6 +1,6 @@
 /**
- * The screen of an atomic broadcast: its node table and pages, its part of the header, the input of values, and the
- * checks of the course.
+ * The screen of an atomic broadcast: its node table and pages, its part of the header, the prompt for values, and the
+ * checks of the learners' output.
  */
 import { outcomesByProtocol, tolerableAcceptorFailures } from '../../views/outcome.js';
 import {

@@ -68,7 +68,7 @@ function faultExample({ label: nodeLabel, roles }: NodeView, nodes: readonly Nod
   const half = Math.floor(others.length / 2);
   const labels = others.map((other) => other.label);
   const partitionSides = `${[nodeLabel, ...labels.slice(0, half)].join(' ')} | ${labels.slice(half).join(' ')}`;
-  // Crash points are not offered, since the steps of these programs cannot be observed.
+  // The steps of students' programs cannot be observed, so the crash examples name no step (such as before-persist).
   return {
     nodeLabel,
     linkText: `${nodeLabel} -> ${peer}`,

@@ -85,8 +85,8 @@ function assignedRoleLook({ hasAssignedRole }: NodeView) {
 }
 
 /**
- * The look of the "accepted" cell: dim if the node has accepted nothing. A dim cell is either empty, or shows the value
- * that a client wants to be chosen.
+ * The style of the "accepted" cell: dim if the node has accepted nothing. Clients never accept, so their cell is dim
+ * and shows the value that they ask for, as in "asks 55".
  */
 function acceptedProposalLook({ acceptedProposal }: NodeView) {
   return acceptedProposal === null ? looks.dim : looks.plain;
@@ -97,7 +97,7 @@ function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
 }
 
-/** The state of the process. During the first ring election, a node that does not wait shows the token that it sent. */
+/** The state of the process. In the first ring election, a node without a countdown shows the token that it sent. */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;
   const isElecting = processState === 'up' && facts.cluster.leader === null && !hasAssignedRole;

@@ -1,4 +1,4 @@
-/** The screen of a replicated log: its node table and pages, its part of the header, and the input of operations. */
+/** The screen of a replicated log: its node table and pages, its part of the header, and the prompt for operations. */
 import { slotOutcome, membershipOutcome } from '../../views/outcome.js';
 import {
   formatBallotIn,
@@ -145,8 +145,8 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * The state of the replica while its process is up, else the state of the process. A replica that is behind and has no
- * leader is just "up", so that the table shows its election timer.
+ * The state of the replica while its process is up, else the state of the process. A lagging replica without a leader
+ * is "up" rather than "catching up", since the table replaces only "up" with the election countdown.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -272,7 +272,7 @@ function throughputText(facts: RunFacts): string {
   return slotsPerSecond === 0 ? '' : `${rateText(slotsPerSecond)} slots/s`;
 }
 
-// The input of operations, in the words of each app. Mistakes are reported before anything is sent.
+// Parses the operations that the user types. Each app has its own syntax. Errors are reported before anything is sent.
 
 const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
@@ -290,7 +290,7 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
 /** Matches the app's reply to a malformed operation. Such an operation fails in every state of the app. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
-/** Parses the input of `p`. In a chat, the input is text, so `say cheese!` is sent unchanged. */
+/** Parses the text typed after the `p` key. The chat app takes plain text, so `say cheese!` is posted as it is. */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
   if (logViewOf(facts).settings.app !== 'chat' || text.trim() === '') return parseProposeCommand(text, state, facts);
   const line = parseChatLine(text);
@@ -388,8 +388,8 @@ function recentNameCompletions(words: readonly string[], app: AppName, facts: Ru
 const recentSlotsMax = 200;
 
 /**
- * Pairs of phase-1 and phase-2 quorum sizes that just intersect, such as "3+3" and "4+2" for five members. The pair
- * with a majority in phase 1 comes first.
+ * Pairs of phase-1 and phase-2 quorum sizes that add up to `members + 1`, the least that guarantees overlap: "3+3",
+ * "4+2" and so on for five members. The pair with a majority in phase 1 comes first.
  */
 function quorumCompletions(members: number): readonly string[] {
   const usual = Math.floor(members / 2) + 1;

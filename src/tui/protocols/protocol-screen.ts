@@ -28,7 +28,7 @@ export type ProtocolScreen = {
   /** Describes the effect on the node if it loses its disk. */
   wipeWarning(node: NodeView): string;
 
-  /** Segments of the header about the decisions. `isShort` asks for the fewest words. */
+  /** The header segments that summarize what has been decided. `isShort` asks for the fewest words. */
   outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
   /** Number of rows that the statistics between node table and panes can fill. */
   readonly statisticsRowsWanted: number;
@@ -38,7 +38,7 @@ export type ProtocolScreen = {
   /** Names the types of messages that are hidden by default; null if there are none. */
   readonly routineMessagesText: string | null;
 
-  /** The input line of `p`: its prompt, the hint below it, and the parsers for Enter and for `:propose`. */
+  /** The input line that the `p` key opens: its prompt, its hint, and the parsers for Enter and for `:propose`. */
   readonly inputPrompt: string;
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
@@ -59,7 +59,7 @@ export type ProtocolScreen = {
     readonly whyNoCertificate: string | null;
   };
 
-  /** Examples for the faults panel about this node and its neighbours. */
+  /** Example faults that involve this node and its neighbours. The faults panel offers them. */
   faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample;
   /** Titles of the columns in the slot view: for the commands, and for the nodes that accept or execute a slot. */
   readonly slotPane: {

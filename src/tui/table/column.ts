@@ -23,7 +23,7 @@ export type Column = {
 
 type ColumnContent = Omit<Column, 'width' | 'grows'>;
 
-/** The width of a column on one size of screen. 0 hides the column. '8+' means at least 8, plus any width left over. */
+/** A column's width at one screen width. 0 hides the column. '8+' means at least 8, plus any width left over. */
 type WidthSpec = number | `${number}+`;
 
 /**
@@ -106,7 +106,7 @@ export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
 
 export const leaderLook = ({ isLeader }: NodeView): Look => (isLeader ? looks.leader : looks.plain);
 
-/** The look of the number of lost messages. Only a number above 0 is a warning. */
+/** The style of the lost-message count: a warning if it is above 0, else dim. */
 export const lostMessagesLook = ({ lostMessages }: NodeView): Look => (lostMessages > 0 ? looks.warn : looks.dim);
 
 function processLook(node: NodeView): Look {
@@ -129,8 +129,8 @@ function processLook(node: NodeView): Look {
 // Texts and characters for the state of a node, so that no state is shown by colour alone.
 
 /**
- * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` leads at a
- * ballot, `E` won the ring election.
+ * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` Paxos leader,
+ * `E` winner of the token-ring election that assigns the roles.
  */
 export function stateCharacter(node: NodeView): string {
   if (node.processState === 'later') return '-';

@@ -99,7 +99,7 @@ export function createKeyReader(): KeyReader {
   /** The text of the paste in progress; null outside a paste. */
   let pasted: string | null = null;
 
-  /** Removes the first key or text from `rest`. Returns null if more input is needed. */
+  /** Consumes one key press or piece of pasted text from `rest`. Returns null if more input is needed. */
   const next = (): readonly KeyPress[] | null => {
     if (pasted !== null) return nextOfPaste();
     if (!rest.startsWith('\u001b')) {

@@ -35,13 +35,13 @@ export const looks = {
   warnChip: colouredLook({ color: 'black', backgroundColor: 'yellow' }, { inverse: true }),
 } satisfies { readonly [meaning: string]: Look };
 
-/** A segment about the decisions of a run. */
+/** Turns an outcome of the run into a piece of styled text. */
 export const outcomeSegment = ({ text, tone }: Outcome) => ({ text, look: looks[tone] });
 
 /** The look of a node. A node has the same colour everywhere on the screen. */
 export const nodeLook = (node: NodeId): Look => colouredLook({ color: `ansi256(${nodeColour(node)})` });
 
-// The same looks as functions, for text that is painted without Ink.
+// The styles above as string functions, for text that is painted without Ink.
 
 export type Paint = (text: string) => string;
 

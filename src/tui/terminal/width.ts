@@ -94,7 +94,7 @@ export function sideBySide(blocks: readonly (readonly string[])[], columns: numb
   );
 }
 
-/** Wraps indented lines. The further rows of a line have twice the indentation. */
+/** Wraps indented lines. Continuation rows are indented twice as far. */
 function wrapBlock(lines: readonly string[], width: number): readonly string[] {
   return lines.flatMap((line) => {
     const indent = line.length - line.trimStart().length;
@@ -111,8 +111,8 @@ type Grapheme = { readonly segment: string; readonly index: number };
 type Graphemes = Iterable<Grapheme> & { containing(index: number): Grapheme | undefined };
 
 /**
- * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is the placeholder for painted rows (see
- * live-panes.tsx).
+ * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is `paintedRowsPlaceholder` from
+ * live-panes.tsx.
  */
 const singleCodeUnitPattern = /^[\n\x1b\x20-\x7e\u00b7\u2013\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u2715\ue000]*$/;
 

@@ -33,8 +33,8 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state after the past event that the screen shows; null while the screen shows the present. If the timeline does
-   * not have `requestedEvent`, this is the state after the nearest event that it has.
+   * The state at the past event being viewed; null while the screen shows the present. If the timeline does not have
+   * `requestedEvent`, its nearest event is used instead.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -83,7 +83,7 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // Violations are numbered over the whole run, also while the screen shows the moment of one of them.
+      // Use the whole run's violations, so that their numbers stay the same when the user goes back to one of them.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),
@@ -103,7 +103,7 @@ export class PastView {
     return this.#row;
   }
 
-  /** The line at the cursor of a pane, while its page is open. */
+  /** The line selected in a pane, if the page with its full text is open. */
   expandedLine({ overlay }: State): ExpandedLine | null {
     if (overlay?.type !== 'line') return null;
     const [line, message] = [this.panes.eventLog.chosen, this.panes.messages.chosen];

@@ -1,6 +1,6 @@
 /**
- * Searches the log or the messages of a whole run. The panes keep only the latest lines and messages. Older ones are
- * computed again from the run's events. The search runs in short slices, and keys and paints are handled between them.
+ * Searches the log or the messages of a whole run. The panes keep only the latest lines and messages, so older ones are
+ * recomputed from the run's events. The search runs in short time slices to keep the dashboard responsive.
  */
 import type { Timeline } from '../../timeline/timeline.js';
 
@@ -12,7 +12,7 @@ export type RunSearch = {
   readonly timeline: Pick<Timeline, 'first' | 'checkpointEventBefore'>;
   /** Whether the search should continue. It is called several times a second. */
   isWanted(): boolean;
-  /** Receives the part that has been searched, from 0 to 1. */
+  /** Receives the fraction searched so far, from 0 to 1. */
   onProgress(share: number): void;
 };
 
@@ -32,7 +32,7 @@ export async function findLastBefore<Item>(
   return null;
 }
 
-/** Returns the first match between two events. */
+/** Returns the first match in the range from `event` to `end`. */
 export async function findFirstAfter<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -85,8 +85,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // There may be more items than events, since each change of a message's fate is an item. So the progress is limited
-    // to 1.
+    // Capped at 1, since we count items, and they may outnumber the events: a message is reported again whenever its
+    // delivery state changes.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

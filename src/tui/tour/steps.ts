@@ -292,8 +292,8 @@ type TourSetup =
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };
 
 /**
- * The value that Amy proposes in the texts of the tour. If the student has chosen another film, that film replaces this
- * value.
+ * The default value that the node Amy proposes in the tour, where values are film titles. If the student picks another
+ * film, it replaces this one in the tour's texts.
  */
 export const defaultFilm = 'Alien';
 
@@ -307,7 +307,7 @@ export type TourStep = {
   /** The text after the task is done. If several answers are possible, each answer has its own text. */
   readonly explanation: string | { readonly [answer: string]: string };
   isDone(seen: TourScreenState): boolean;
-  /** Says why the task can no longer be completed, and how to return. Returns null while the task can be completed. */
+  /** Says why the task can no longer be completed, and how to get back on track. Returns null while it still can. */
   offTrackReason?(seen: TourScreenState): string | null;
   /** Whether the task needs an answer in words. */
   readonly needsAnswer?: true;

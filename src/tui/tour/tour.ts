@@ -1,4 +1,4 @@
-/** The lines above the screen. They show the current task of the tour, or a guide that explains a run step by step. */
+/** The lines at the top of the terminal. They show the tour's current task, or a step-by-step guide to a run. */
 import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
 import type { RunFacts } from '../facts.js';
 import type { Direction } from '../panes/list-window.js';
@@ -34,15 +34,15 @@ export const findStep = (name: string): TourStep | null =>
 
 export const stepNames: readonly string[] = tourTracks.flatMap(({ steps }) => steps.map(({ name }) => name));
 
-/** Returns the name of the next or previous step, also across sequences. After the last step comes the first one. */
+/** Returns the name of the next or previous step, moving through all `tourTracks` in turn and wrapping around. */
 export function adjacentStep(name: string, direction: Direction): string {
   const at = stepNames.indexOf(findStep(name)?.name ?? name);
   return stepNames[(at + direction + stepNames.length) % stepNames.length] ?? name;
 }
 
 /**
- * Returns the step at which the student resumes each part of the tour (see `tourTracks`). This is the step that was
- * opened last. If that step's task is done, it is the next step.
+ * Returns the step at which the student resumes each part of the tour (see `tourTracks`): the step opened last, or the
+ * one after it if its task is done.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
@@ -101,8 +101,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 
 /**
  * Returns the next or previous step of the tour. In the first step, the student chooses the film (the value) that Amy
- * proposes, and later steps keep this film. A film that another node of the tour proposes is not kept, since the two
- * proposals would look alike.
+ * proposes, and later steps reuse it. If the student picks a film that another node proposes later, the choice is
+ * ignored, since the two proposals would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -182,7 +182,7 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // The index moves before the other run is open, so that the next key continues from this step.
+  // If the step is in another run, set the index before that run opens, so that the next key press continues from it.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;

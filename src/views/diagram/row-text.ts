@@ -35,7 +35,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Adds texts about sent messages to the sentences of the event log. */
+  /** Adds a phrase for each sent message, such as "promises 1.r0", to the event log sentences in `told`. */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -62,9 +62,9 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
 const actingNodeNamesMax = 4;
 
 /**
- * Returns the names of the acting nodes. The sentence of the row begins with these names. The text is empty for events
- * of the whole cluster. A colon follows if the sentence has its own subject. Otherwise its verb is singular, so several
- * nodes become "each of l1 and l2".
+ * Returns the names of the acting nodes, which go in front of the row's sentence; empty for cluster-wide events.
+ * - If the sentence starts with a verb, the names are its subject. The verb is singular, hence "each of l1 and l2".
+ * - If the sentence already has a subject, the names are just a label: "l1 and l2:".
  */
 export function actingNodeNames(
   row: DiagramRow,
@@ -83,7 +83,10 @@ export function actingNodeNames(
   return nodes.length === 1 ? list : `each of ${list}`;
 }
 
-/** Matches a sentence that lacks its subject, or a line that a program printed. "apples is chosen" has a subject. */
+/**
+ * Matches a sentence that starts with a verb, or a line that a program printed ("| ..."). The lookahead excludes
+ * subjects that end in "s" like a verb, as in "apples is chosen".
+ */
 const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
 /** Returns the sentence without the acting nodes. */
@@ -159,10 +162,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds a text for each sent message, such as "promises 1.r0", to the sentences in `told`. Equal texts are added only
- * once. A text is left out if a sentence already begins with the same verb.
+ * Adds a phrase for each sent message, such as "promises 1.r0", to the sentences in `told`. A phrase is skipped if it
+ * is a duplicate, or if a sentence already begins with the same verb.
  *
- * `isNews` means that the sentences already describe something new. Then only replies to clients are added.
+ * `isNews` means that the sentences are above debug level. Then only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],
@@ -272,8 +275,8 @@ function lostMessageTexts(messages: readonly MessageView[], { label }: DiagramNa
 type RowPredicate = (row: DiagramRow) => boolean;
 
 /**
- * Returns a filter for the typed words: "a4", "slot 7", "decree 1", "1.p2", or text of a sentence. A row must match all
- * of them.
+ * Returns a row filter for the typed search terms. A row must match every term. A term can be "a4", "slot 7",
+ * "decree 1", "1.p2", or any text in the row's sentence.
  */
 export function rowFilterOf(words: string, diagramNames: DiagramNames): RowPredicate {
   const terms = words.toLowerCase().match(/\b(?:slot|decree) \d+|\S+/g) ?? [];

@@ -1,6 +1,7 @@
 /**
  * The rows of a space-time diagram. A row is one step of a node with the messages that it sent, or a line across the
- * diagram for an event of the whole cluster. Rows combine the event log, the messages and the turning points.
+ * diagram for a cluster-wide event. Rows are built from the event log, the messages and the turning points (such as a
+ * chosen value or a new leader).
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { EventLog, EventLogLine } from '../sentences/event-log.js';
@@ -15,12 +16,12 @@ export type DiagramRow = {
   readonly id: number;
   /** The number of the record. The first one is 1. */
   readonly event: number;
-  /** Numbers of the events of other nodes that did the same. These events share this row. */
+  /** The numbers of the events merged into this row (see `nodes`). */
   readonly mergedEvents: readonly number[];
   readonly atMs: number;
   /**
-   * The acting nodes. Several nodes share a row if they did the same and no message passed between them. The list is
-   * empty for events of the whole cluster.
+   * The acting nodes; empty for cluster-wide events. Several nodes share a row if they did the same thing and no
+   * message passed between them.
    */
   readonly nodes: readonly NodeId[];
   /** The sent messages, one for each receiver. Each one is updated until its fate is known. */
@@ -72,8 +73,8 @@ export class DiagramRows {
   #event = 0;
 
   /**
-   * Makes rows from new items of the views. All views must have processed the same records. At most `eventsMax` events
-   * are processed, the newest ones. Returns true if older events were skipped.
+   * Builds rows from the new log lines, messages and turning points. All three sources must be up to date with the same
+   * event. Only the newest `eventsMax` events are processed; returns true if older ones were skipped.
    */
   addNewRows({ log, messages, turningPoints }: RowSources, eventsMax = Number.POSITIVE_INFINITY): boolean {
     const since = Math.max(
@@ -163,9 +164,9 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row with the same event at other nodes. The rows can be merged only if this node has neither acted
-   * nor received a message since the earlier row. Otherwise the order of the rows would no longer show which event may
-   * have caused another one.
+   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it. Merging moves
+   * `row` up, so its node must not have acted or received a message in between. Otherwise an effect could appear above
+   * its cause.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -196,8 +197,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event that has certainly lost none of its items. The list drops its oldest items, so its oldest
- * event may be incomplete.
+ * Returns the first event whose entries in `items` are certainly complete. One event may have several entries, and old
+ * entries are dropped, so the oldest event may have lost some.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;
@@ -251,9 +252,9 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
   isWhole ? messages : messages.filter(({ message }) => !isRoutineMessage(message));
 
 /**
- * Whether the diagram shows the row when the event log is set to `level`. A row is always shown if it has a line of
- * that level or higher. Levels `info` and `debug` also show rows with a turning point or a message. At `info`, routine
- * messages do not count.
+ * Whether the diagram shows the row when the event log is set to `level`. It does if the row has:
+ * - a log line of that level or higher, or
+ * - at `info` or `debug`, a chosen value, a new leader or a message (routine messages only at `debug`).
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

@@ -33,7 +33,7 @@ export type TurningPointEvent =
 export type TurningPoint = {
   /** A number that increases by one for each turning point. */
   readonly id: number;
-  /** The number of the record that caused the turning point. The first record is 1. */
+  /** The number of the trace record that caused this change. The first record is 1. */
   readonly event: number;
   readonly atMs: number;
   readonly change: TurningPointEvent;
@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of tracked decrees or slots. A slot stays tracked after its value is chosen. Nodes may accept the
- * value again, and it must not be shown as chosen a second time.
+ * Maximum number of tracked decrees or slots. A slot stays tracked after its value is chosen, so that it is not shown
+ * as chosen a second time when nodes accept the value again.
  */
 const trackedDecreesMax = 5_000;
 

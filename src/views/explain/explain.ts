@@ -183,8 +183,8 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
 // Explains one event with the help of all records before it. Replicated logs and broadcasts have no explanations.
 
 /**
- * Explains the last of these records. The list is empty if there is nothing to learn, or if the first records were
- * dropped.
+ * Explains the last of these records. The result is empty if there is nothing to explain, or if the run's first records
+ * were dropped.
  */
 export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly string[] {
   const records: TraceRecord[] = [];

@@ -110,7 +110,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'lead':
     case 'acceptor-status':
     case 'learn':
-      return []; // The election and replicated logs have no explanations.
+      return []; // We explain neither election timers nor the timers of a replicated log.
     default:
       return unreachable(timer);
   }

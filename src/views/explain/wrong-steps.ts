@@ -28,7 +28,7 @@ export function explainWrongStep(step: StepToExplain, input: Input): string[] | 
   );
 }
 
-/** Explains that the node considers a value chosen without a quorum of votes. */
+/** Explains a wrong step: the node considers a value chosen, although it lacks a quorum of votes. */
 function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const { record, statusBefore } = step;
   const belief = record.effects.find(
@@ -56,9 +56,7 @@ function votesText(step: StepToExplain, voters: readonly NodeId[]): string {
   return `only the ${voters.length === 1 ? 'vote' : 'votes'} of ${nodeNames(step, voters)}`;
 }
 
-/**
- * Explains that the node proposes without a quorum of promises, or proposes another value than the promises require.
- */
+/** Explains a wrong step: the node proposes without a quorum of promises, or not the value that they require. */
 function explainWrongProposal(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const { record, statusBefore } = step;
   const propose = record.effects.find((effect) => effect.type === 'propose');

@@ -85,7 +85,7 @@ function parseLinks(words: readonly string[], names: NamedNodes): ParseResult<Af
 const parseLinkEndpoint = (words: readonly string[], names: NamedNodes): ParseResult<readonly NodeId[] | null> =>
   words.length === 1 && words[0] === 'all' ? parsedValue(null) : parseNodes(words, names);
 
-/** Parses labels, ids and roles in the plural. Returns the ids in ascending order. */
+/** Parses nodes given by label ("a3"), id ("3") or role ("acceptors"). Returns the ids in ascending order. */
 export function parseNodes(words: readonly string[], names: NamedNodes): ParseResult<readonly NodeId[]> {
   const nodes = new Set<NodeId>();
   for (const word of words) {
@@ -131,7 +131,7 @@ function nodeRangesText(names: readonly string[]): string {
   return ranges.map(({ first, last }) => (first === last ? first : `${first} to ${last}`)).join(', ');
 }
 
-/** Parses one or more message types, also in the plural. They are returned in the order of `messageTypes`. */
+/** Parses one or more message types ("promise" or "promises"). Returns them in the order of `messageTypes`. */
 function parseMessageTypes(words: readonly string[], names: NamedNodes): ParseResult<readonly RuleMessageType[]> {
   if (words.length === 0) return requestRejected('Expected a message type after "of", such as promise.');
   if (hasHostedNodes(names)) return parsedValue([...new Set(words)].map((word) => `json:${word}` as const));
@@ -161,7 +161,7 @@ export function unknownTypeText(word: string): string {
   return `There is no message type ${word}${hint === '' ? `. Choose from ${messageTypes.join(', ')}.` : hint}`;
 }
 
-/** Returns the words for the affected links and message types. The text is empty for all links and types. */
+/** Describes the affected links and message types. Returns an empty string if the fault affects all of them. */
 export function linksAndTypesText(
   where: AffectedLinks,
   types: readonly RuleMessageType[] | null,
@@ -178,7 +178,7 @@ export function linksText(where: AffectedLinks, names: NamedNodes): string {
   return `${end(where.from)} -> ${end(where.to)}`;
 }
 
-/** Returns the labels of the nodes. If the nodes are all nodes of a role, returns the role in the plural. */
+/** Returns the labels of the nodes, or a role such as "acceptors" if they are exactly the nodes with that role. */
 export function nodesText(nodes: readonly NodeId[], names: NamedNodes): string {
   const role = nodeRoles.find((known) => {
     const seats = names.filter((name) => name.roles.includes(known)).map(({ node }) => node);
@@ -211,8 +211,8 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Returns a delay as the clock on the screen counts it at this pace, such as "6 s". The second text is a note with the
- * delay as it was typed, such as " (300 ms at full pace)". At full pace the note is empty.
+ * Returns two texts for a delay: its length as stretched by the pace, such as "6 s", and a note with the length that
+ * was typed, such as " (300 ms at full pace)". At full pace nothing is stretched, so the note is empty.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {

@@ -92,8 +92,8 @@ export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): rea
 }
 
 /**
- * Converts rules to faults, in the order of the rules. Rules with the same effect are merged if they cover all links
- * between two groups of nodes. For example, the same loss on p0->a3 and on p0->a4 is one fault.
+ * Converts rules to faults, in the order of the rules. The same loss on p0->a3 and on p0->a4 becomes one fault.
+ * In general, rules with the same effect are merged if they cover every link from one group of nodes to another.
  */
 export function faultsFromRules(rules: readonly FaultRule[]): readonly LinkFault[] {
   const alike = new Map<

@@ -34,8 +34,8 @@ import {
 } from './fault-grammar.js';
 
 /**
- * Parses the words after the verb. Error messages use `example`, which returns valid arguments for the command `crash`,
- * such as "a3 before-persist accept".
+ * Parses the words after the verb. Only the parser for `crash` uses `example`: its error message suggests valid
+ * arguments, such as "a3 before-persist accept".
  */
 type FaultParser<Value> = (
   words: readonly string[],
@@ -105,7 +105,7 @@ type FaultState<Name extends NodeFaultName> = {
   readonly effect: string;
 };
 
-/** Whether `fault` matches all fields of `state`. Extra fields, such as the node of a request, are ignored. */
+/** Whether `fault` matches all fields of `state`. Extra fields, such as a fault request's `node`, are ignored. */
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 
@@ -228,7 +228,7 @@ export const endFaultUsage: readonly string[] = kinds.map(({ endVerb }) => `${en
 /** The verbs that begin or end a fault within a node. */
 export const nodeFaultVerbs: readonly string[] = kinds.flatMap(({ verb, endVerb }) => [verb, endVerb]);
 
-/** Returns the parser for a verb, or null if the verb belongs to no fault within a node. */
+/** Returns the parser for the node fault that `verb` starts, or null if there is none. */
 export const nodeFaultParser = (verb: string): FaultParser<NodeFaultRequest> | null =>
   kinds.find((kind) => kind.verb === verb)?.parse ?? null;
 
@@ -291,7 +291,7 @@ export function nodeFaultEventSentence(event: NodeFaultEvent): Sentence {
 
 export const nodeTableTextOf = (name: NodeFaultName): string => nodeFaultKinds[name].nodeTableText;
 
-/** For each fault within nodes, the lines that the faults panel offers. */
+/** The lines that the faults panel offers for each kind of node fault. */
 export const nodeFaultPanelLines: readonly (readonly PanelLine[])[] = kinds.map(({ panelLines }) => panelLines);
 
 // Planned crashes.

@@ -1,6 +1,6 @@
 /**
- * The grammar of all faults. `:` commands, the faults panel, scenarios and presets use it. Each written fault can be
- * parsed again.
+ * The grammar of all faults, shared by `:` commands, the faults panel, scenarios and presets. Formatting a fault always
+ * gives text that can be parsed back.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -1,6 +1,4 @@
-/**
- * Sentences about the nodes of an atomic broadcast. Sentences that replicas of a log also need are in log-sentences.ts.
- */
+/** Sentences about the nodes of an atomic broadcast. Those shared with the replicated log are in log-sentences.ts. */
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
@@ -94,8 +92,8 @@ function submittedValuesSentence({ record, operationText }: LogSentenceContext):
 }
 
 /**
- * Returns a sentence such as "prints lines 11 to 20: 5, 8, 13 and 7 more". This sentence is also used for the learners
- * of the course's programs.
+ * Returns a sentence such as "prints lines 11 to 20: 5, 8, 13 and 7 more". It is also used for learners written by
+ * students.
  */
 export function printedLinesSentence(
   { effects }: StepRecord,

@@ -97,8 +97,8 @@ function bootSentence(
 }
 
 /**
- * Describes the recovered state. Only the last record of each type counts, since the last record belongs to the latest
- * decree.
+ * Describes the recovered state. The disk may hold records from several decrees, so only the newest record of each type
+ * is shown.
  */
 function recoveredStateText(recovered: readonly PersistRecord[], ballotText: BallotFormatter): string {
   const last = new Map<string, string>();
@@ -371,9 +371,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. A correct node persists it in the step that first sends it, so a
- * step that persists nothing is a resend. But a broken node may never persist. So `voteTracker` also checks whether the
- * node has sent the message before.
+ * Whether the node is resending this promise or vote. A correct node persists it when it first sends it, so a resend is
+ * a step that persists nothing. Since a broken node may never persist, `voteTracker` must also have seen the message
+ * before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

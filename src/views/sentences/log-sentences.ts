@@ -22,7 +22,7 @@ import { debug, info, type Sentence, type SentenceContext, warning } from './sen
 export type LogSentenceContext = {
   readonly record: StepRecord;
   readonly label: (node: NodeId) => string;
-  /** The tracker of the replicated log. It has already processed the step. */
+  /** What the event log remembers about the replicated log. It already includes `record`. */
   readonly logTracker: LogTracker;
   readonly ballotText: BallotFormatter;
   /** Shortens an operation, and decodes the values of a broadcast. */
@@ -162,7 +162,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
-      // Only a proposer also asks whether the acceptors have a leader. Learners need no leader.
+      // Proposers also ask whether the acceptors have a leader. Learners do not, since they need no leader.
       const leader = label(node).startsWith('p') ? ', and whether they are in contact with a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(

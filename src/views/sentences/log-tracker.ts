@@ -21,8 +21,8 @@ type LeaderVotes = {
 type UserOperation = { readonly operation: string; readonly atMs: number };
 
 /**
- * Limit for the slots with votes. Normally there are far fewer, since a leader has at most one window of slots in
- * flight. If records are missing, there may be more. Then the oldest votes are dropped.
+ * Maximum number of slots whose votes are tracked; beyond it, the oldest are dropped. A leader has at most one window
+ * of slots in flight, so the limit is reached only if records are missing.
  */
 const slotsWithVotesMax = 20_000;
 const decidedSlotsMax = 1_000;
@@ -34,7 +34,7 @@ export class LogTracker {
   private readonly votes = new Map<NodeId, LeaderVotes>();
   private readonly userOperations = new Map<string, UserOperation>();
   private readonly mentions = new Map<string, string>();
-  /** For each command, the first slot in which a sentence showed it as decided. */
+  /** For each command, the first slot in which the event log reported it as decided. */
   private readonly slotsOfCommands = new Map<string, number>();
   private highestProposedSlot = -1;
 
@@ -112,7 +112,7 @@ export class LogTracker {
     return slot < this.highestProposedSlot;
   }
 
-  /** Whether `key` is mentioned for the first time, or with another `text` than before. */
+  /** Whether this is news for the event log: `key` is new, or its `text` has changed. Remembers both. */
   isFirstMention(key: string, text = ''): boolean {
     if (this.mentions.get(key) === text) return false;
     this.mentions.delete(key);
@@ -121,7 +121,7 @@ export class LogTracker {
     return true;
   }
 
-  /** Forgets a mention, so that the next mention of `key` counts as the first one. */
+  /** Forgets `key`, so that `isFirstMention` returns true for it again. */
   forgetMention(key: string): void {
     this.mentions.delete(key);
   }

@@ -132,8 +132,8 @@ const lossBurstText = ({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 
 /**
- * Returns the state of the node after an exit. `announced` says whether the supervisor meant to stop or kill the
- * process, if either. An unexpected exit counts as a crash, and so does a planned crash.
+ * Returns the state of the node after an exit. `announced` is what the supervisor was doing to the process, or null. An
+ * unexpected exit counts as a crash, and so does a planned crash.
  */
 export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | null): ProcessState {
   if (exit.crashPoint !== null || !exit.expected) return 'crashed';
