@@ -1,11 +1,11 @@
-/** Multicast datagrams between bare Node processes: what every protocol over groups pays, whatever it decides. */
+/** Baseline: multicast datagrams between bare Node processes. Every multicast protocol has this cost. */
 import { spawn } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 
 const group = '239.255.99.99';
 
-/** Hears the group and says by unicast to its sender, every so many datagrams, how many it has. */
+/** The receiver joins the group. After each `every` datagrams it sends its count to the sender by unicast. */
 const receiverProgram = `const { createSocket } = require('node:dgram');
   const lookup = (name, options, found) => found(null, name, 4);
   const socket = createSocket({ type: 'udp4', reuseAddr: true, lookup });
@@ -25,7 +25,7 @@ const receiverProgram = `const { createSocket } = require('node:dgram');
     console.log('ready');
   });`;
 
-/** Of the slower of two receivers, in datagrams a second of so many bytes, with so many on their way at once. */
+/** Returns the datagrams per second at the slower of two receivers, with `atOnce` datagrams in flight. */
 export async function bareMulticastRate(bytes: number, atOnce: number, forMs: number): Promise<number> {
   const told = createSocket({ type: 'udp4' });
   await new Promise<void>((resolve) => told.bind(0, '127.0.0.1', resolve));
@@ -52,7 +52,7 @@ export async function bareMulticastRate(bytes: number, atOnce: number, forMs: nu
   });
   const startedAt = performance.now();
   send();
-  // A datagram that was lost would stop the flow for ever: it counts as received by the next look.
+  // A lost datagram would stop the flow forever. So after 100 ms without progress, all count as received.
   const look = setInterval(() => {
     if (slower() === looked) counts.fill(sent);
     looked = slower();

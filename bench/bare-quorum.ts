@@ -1,6 +1,6 @@
 /**
- * A command's way without a protocol: from a client to a leader, from there to two followers, and with the first answer
- * of these back to the client. Each is a bare Node process; the client is this one.
+ * Baseline: the path of a command without a protocol. The client sends it to a leader, which sends it to two followers
+ * and replies to the client after the first answer. Each is a bare Node process, and this process is the client.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -14,7 +14,7 @@ const opening = `const lookup = (name, options, found) => found(null, name, 4);
 const followerProgram = `${opening}
   socket.on('message', (bytes, from) => send(bytes, from.port));`;
 
-/** Whatever it hears carries the number of its command first: the second answer comes too late for its own. */
+/** Each datagram begins with the number of its command, so the leader can ignore the second follower's answer. */
 const leaderProgram = `${opening}
   const followers = process.argv.slice(1).map(Number);
   let open = { number: -1, client: 0 };
@@ -30,7 +30,7 @@ const leaderProgram = `${opening}
   });`;
 
 export type BareQuorum = {
-  /** Milliseconds of one command. */
+  /** Sends one command and returns its latency in milliseconds. */
   command(): Promise<number>;
   close(): void;
 };

@@ -1,9 +1,9 @@
-/** The disk's own syncs, in the folder that the disks of a run live in. */
+/** Baseline: the time of a disk sync in the temporary folder, where the nodes of a run also keep their disks. */
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Milliseconds of each append of so many bytes with its sync. */
+/** Appends `bytes` bytes and syncs, `count` times. Returns the milliseconds of each append with its sync. */
 export function bareSyncs(count: number, bytes: number): readonly number[] {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
   const file = openSync(join(folder, 'log'), 'a');

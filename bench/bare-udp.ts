@@ -1,4 +1,4 @@
-/** Datagrams between bare Node processes: what every protocol over UDP pays, whatever it decides. */
+/** Baseline: datagrams between bare Node processes. Every protocol over UDP has this cost. */
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -8,9 +8,9 @@ const echoProgram = `const socket = require('node:dgram').createSocket('udp4');
   socket.bind(0, '127.0.0.1', () => console.log(socket.address().port));`;
 
 export type BareUdp = {
-  /** Milliseconds of so many hops in a row, there and back between this process and another. */
+  /** Returns the milliseconds that `count` hops take, back and forth between this process and another. */
   hops(count: number): Promise<number>;
-  /** Datagrams a second of these lengths in turn, both ways, with so many on their way at once. */
+  /** Returns the datagrams per second in both directions. Cycles through `lengths`, with `atOnce` in flight. */
   rate(lengths: readonly number[], atOnce: number, forMs: number): Promise<number>;
   close(): void;
 };

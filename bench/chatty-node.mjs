@@ -1,4 +1,7 @@
-/** A node that talks as fast as it is answered: its neighbours get back whatever they say. Tells how much it heard. */
+/**
+ * A hosted node that answers each chat message with another one, as fast as it can. Every second it prints to stderr
+ * how many it has received.
+ */
 let name = '';
 let rest = '';
 let heard = 0;

@@ -1,4 +1,4 @@
-// Loaded into workers before anything else: how many datagrams of each length they sent is written down at their end.
+// Preloaded into workers. Counts the sent datagrams by length, and writes the counts to a file at exit.
 const { Socket } = require('node:dgram');
 const { writeFileSync } = require('node:fs');
 const { join } = require('node:path');

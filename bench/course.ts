@@ -1,7 +1,8 @@
 /**
- * The course's programs at 10,000 values a client and 20 % loss, in a network namespace: lost by the kernel (all on one
- * host miss the same datagrams), by each receiver for itself, and with a learner that comes late; then the checks.
- * `npm run bench -- course [--values 10000] [--loss 0.2]`. Ends with exit code 1 where a check fails.
+ * Runs and checks the course's programs in a network namespace, with 10,000 values per client and 20 % loss. Datagrams
+ * are dropped by the kernel (all receivers on the host miss the same ones), or by each receiver independently. One run
+ * starts a learner late. Exits with code 1 if a check fails.
+ * `npm run bench -- course [--values 10000] [--loss 0.2]`
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -46,11 +47,11 @@ async function take({ title, scenario, isKernel }: Turn): Promise<boolean> {
     const { learnedMs, endedMs, lost, checks, isSound, stderr } = outcome;
     const rate = Math.round((count * 2 * 1_000) / learnedMs).toLocaleString('en');
     const told = lost === null ? '' : `, ${lost.toLocaleString('en')} datagrams lost by the kernel`;
-    const all = `${(count * 2).toLocaleString('en')} values by both learners`;
+    const all = `${(count * 2).toLocaleString('en')} values learned by both learners`;
     print(
       `${title}: ${all} ${(learnedMs / 1_000).toFixed(1)} s after the last client's start (${rate} a second)${told}`,
     );
-    print(`  everybody was gone ${Math.round(endedMs)} ms after SIGTERM`);
+    print(`  all processes had exited ${Math.round(endedMs)} ms after SIGTERM`);
     for (const line of formatCourseChecks(checks, [])) if (line !== '') print(`  ${line}`);
     if (stderr !== '') print(`  on standard error: ${stderr}`);
     return isSound;
@@ -59,7 +60,7 @@ async function take({ title, scenario, isKernel }: Turn): Promise<boolean> {
   }
 }
 
-print(`course: ${count} values from each of 2 clients, 2 proposers, 3 acceptors, 2 learners, a process each`);
+print(`course: ${count} values from each of 2 clients, 2 proposers, 3 acceptors, 2 learners, one process each`);
 let areSound = true;
 for (const turn of turns) areSound = (await take(turn)) && areSound;
 process.exitCode = areSound ? 0 : 1;

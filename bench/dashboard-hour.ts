@@ -1,7 +1,7 @@
 /**
- * Proves that the memory of the dashboard does not grow: draws an hour of run2, which decides decree after decree, as
- * fast as it can be drawn. All numbers on the screen change all the time. The records come from another thread, which
- * has a heap of its own.
+ * Checks that the dashboard's memory does not grow. Draws an hour of run2, which decides one decree after another, as
+ * fast as possible. All numbers on the screen change all the time. The records come from another thread, which has its
+ * own heap.
  */
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -24,18 +24,18 @@ const hourMs = 3_600_000;
 /** The dashboard draws its whole screen this often while records arrive. A new decree opens as often. */
 const frameMs = 300;
 const measurementCount = 6;
-/** The distance of two checkpoints of a live run. Memory is measured at the same place between two of them. */
+/** The number of records between two checkpoints of a live run. Memory is always measured just after one. */
 const checkpointSpacing = 8_000;
 /** Limit for the growth in the second half of the hour. In the first half, the lists of the dashboard fill up. */
 const growthMaxMegabytes = 5;
-/** A key without a meaning. The dashboard draws its screen after every key. */
+/** An unbound key. The dashboard redraws its screen after every key. */
 const drawKey = '~';
 
 if (!isMainThread) await sendRecords();
 else if (process.argv[3] === 'inside') await drawInside();
 else await measure();
 
-/** Starts the dashboard in a terminal of its own, and prints the figures that it leaves. */
+/** Starts the dashboard in a pseudo-terminal, and prints the measurements that it reports. */
 async function measure(): Promise<void> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   const child = pty.spawn(process.execPath, [process.argv[1] ?? '', root, 'inside'], { cols: 120, rows: 40 });
@@ -45,7 +45,7 @@ async function measure(): Promise<void> {
   });
   await new Promise<void>((resolve) => child.onExit(() => resolve()));
   const [, line] = /HEAP (\[.*\])/.exec(output) ?? [];
-  if (line === undefined) throw new Error(`the dashboard left no figures: ${output}`);
+  if (line === undefined) throw new Error(`the dashboard reported no measurements: ${output}`);
   const megabytes: readonly number[] = JSON.parse(line);
   print(`memory of the dashboard over an hour: ${megabytes.map((each) => each.toFixed(1)).join(', ')} MB`);
   const growth = (megabytes.at(-1) ?? Number.NaN) - (megabytes[2] ?? Number.NaN);

@@ -1,7 +1,7 @@
 /**
- * Measures the dashboard at 10,000 trace records a second, in a real pseudo-terminal of 120x40: its share of a core,
- * with log and messages and, by turns, with the diagram in their place; and how long a key waits for its answer. The
- * records are those of run2 deciding decree after decree, made beforehand.
+ * Measures the dashboard at 10,000 trace records per second, in a pseudo-terminal of 120x40: its CPU use with the log
+ * view and with the diagram view, and the latency of a key press. The records are generated beforehand from run2, which
+ * decides one decree after another.
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -18,9 +18,12 @@ import { percentile, print } from './figures.js';
 const root = process.argv[2] ?? '.';
 const recordsPerSecond = 10_000;
 const batchMs = 50;
-/** Nothing is measured while the program warms up; then its processor time; then keys. */
+/** The program first warms up. Then its CPU time is measured, and then the latency of keys. */
 const warmUpSeconds = 2;
-/** The diagram once to warm up, then between two halves of the log: what gets slower or quicker with time counts alike. */
+/**
+ * The first turn warms up the diagram. The diagram is then measured between two halves of the log's measurement, so
+ * that a drift in speed affects both views equally.
+ */
 const turns = [
   { view: 'diagram', seconds: 2, counts: false },
   { view: 'log', seconds: 5, counts: true },
@@ -43,7 +46,7 @@ type Figures = {
 if (process.argv[3] === 'inside') await drawInside();
 else await measure();
 
-/** Outside: opens the terminal, presses keys, waits for what they draw. */
+/** Runs in the parent process: opens the terminal, presses keys, and waits until their effect is drawn. */
 async function measure(): Promise<void> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   const child = pty.spawn(process.execPath, [process.argv[1] ?? '', root, 'inside'], { cols: 120, rows: 40 });
@@ -86,23 +89,23 @@ async function measure(): Promise<void> {
   child.write('q');
   await exited;
   const line = /\{"logPercent".*\}/.exec(output);
-  if (line === null) throw new Error('the dashboard left no figures');
+  if (line === null) throw new Error('the dashboard reported no measurements');
   const figures: Figures = JSON.parse(line[0]);
   const { logPercent, diagramPercent, foldPercent } = figures;
   print(`dashboard at ${recordsPerSecond} records a second, 120x40: ${logPercent.toFixed(1)} % of a core`);
-  print(`  of it folds and verdict alone: ${foldPercent.toFixed(1)} %`);
+  print(`  processing and checking the records, without drawing: ${foldPercent.toFixed(1)} %`);
   print(`  aim: below ${aimPercent} %: ${logPercent < aimPercent ? 'met' : 'missed'}`);
   const ratio = diagramPercent / logPercent;
   print(`with the diagram: ${diagramPercent.toFixed(1)} %, ${ratio.toFixed(2)} times that`);
   print(`  aim: no more than with the log: ${ratio <= 1 ? 'met' : 'missed'}`);
   for (const [view, each] of Object.entries(waits)) {
     const [half, most] = [percentile(each, 50), percentile(each, 99)];
-    print(`key to drawn answer, ${view}: p50 ${half.toFixed(1)} ms, p99 ${most.toFixed(1)} ms`);
+    print(`from key press to redraw, ${view}: p50 ${half.toFixed(1)} ms, p99 ${most.toFixed(1)} ms`);
     print(`  aim: p99 within ${keyAimMs} ms: ${most <= keyAimMs ? 'met' : 'missed'}`);
   }
 }
 
-/** Inside: plays the records at their pace into a dashboard, and counts its own processor time. */
+/** Runs in the terminal: feeds the records to a dashboard in real time, and measures its own CPU time. */
 async function drawInside(): Promise<void> {
   const records = await makeRecords((seconds + 6) * recordsPerSecond);
   const foldPercent = costOfFolds(records);
@@ -126,7 +129,7 @@ async function drawInside(): Promise<void> {
   process.exit(0);
 }
 
-/** From one press of the key that changes the view to the next. */
+/** Measures the CPU use of each view, from one press of the key that switches views to the next. */
 function measureByTurns(): (view: View) => number {
   const used = { log: { cpuUs: 0, ms: 0 }, diagram: { cpuUs: 0, ms: 0 } };
   let next = 0;
@@ -162,7 +165,7 @@ async function makeRecords(wanted: number): Promise<readonly TraceRecord[]> {
   return records;
 }
 
-/** In percent of a core at the same pace, without anything drawn. */
+/** Returns the CPU use of processing the records at the same rate without drawing, in percent of a core. */
 function costOfFolds(records: readonly TraceRecord[]): number {
   const feed = new RecordFeed(
     () => {},

@@ -1,11 +1,11 @@
-/** The lengths of the datagrams that the workers of a run sent, as they wrote them down at their end. */
+/** Reads the lengths of the datagrams that the workers of a run sent. count-datagrams.cjs writes them at exit. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 export type DatagramSizes = {
   readonly folder: string;
-  /** As many lengths as wished that stand for all, each for an equal share, in an order drawn by no one. */
+  /** Returns `count` lengths with the same distribution as the sent datagrams, in a fixed shuffled order. */
   take(count: number): readonly number[];
 };
 
@@ -34,7 +34,7 @@ function shares(rows: readonly (readonly [number, number])[], count: number): nu
   return sizes;
 }
 
-/** Steps through the list by a number that has no divisor in common with its length, so that long and short mix. */
+/** Mixes long and short datagrams, by stepping through the list with a stride that is coprime to its length. */
 function shuffled(sizes: readonly number[]): readonly number[] {
   const stride = 97;
   return sizes.map((_, index) => sizes[(index * stride) % sizes.length] ?? 0);

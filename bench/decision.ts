@@ -1,7 +1,7 @@
 /**
- * One decision on a warm cluster: from a client's submission in the next decree to the decision in its hands, as its
- * own trace tells. Beside it, in turn and at the same beat, as many bare UDP hops between two Node processes; and the
- * disk's own sync.
+ * Measures the latency of one decision on a warm cluster, from the client's submission until the client learns the
+ * decision. The times come from the client's trace. The baselines are the same number of bare UDP hops between two Node
+ * processes, measured between the decisions, and a bare disk sync.
  */
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -19,16 +19,16 @@ import { percentile, print } from './figures.js';
 const root = process.argv[2] ?? '.';
 const warmUp = 500;
 const samples = 1500;
-/** A decree is opened each so often; the bare hops come half-way. */
+/** The interval between two decrees. The bare hops are measured halfway between them. */
 const beatMs = 12;
-/** request, prepare, promise, accept, accepted, decision */
+/** The hops of a decision: request, prepare, promise, accept, accepted, decision. */
 const hops = 6;
-/** The proposer's round, the promise, the acceptance and the learner's decision. */
+/** The syncs of a decision: the proposer's round, the promise, the vote and the learner's decision. */
 const syncs = 4;
 
 type Hops = { measure(): Promise<number>; close(): void };
 
-/** Milliseconds of each decision and of the bare hops taken in turn with them, after the warm-up. */
+/** Returns the milliseconds of each decision and of the bare hops between them, without the warm-up. */
 async function decisions(
   storage: 'memory' | 'disk',
   bareHops: Hops,
@@ -61,7 +61,7 @@ async function decisions(
   }
 }
 
-/** From the client's own records: when it submitted in each decree, and when it knew the decision. */
+/** Reads from the client's records when it submitted a value in each decree, and when it learned the decision. */
 function watchClient(cluster: OwnedClusterSession, client: NodeId | null) {
   const submitted = new Map<number, number>();
   const decided = new Map<number, number>();
@@ -92,7 +92,7 @@ const echoProgram = `const socket = require('node:dgram').createSocket('udp4');
   socket.on('message', (bytes, from) => socket.send(bytes, from.port, from.address));
   socket.bind(0, '127.0.0.1', () => console.log(socket.address().port));`;
 
-/** Measures `hops` bare hops, there and back between this process and another. */
+/** Measures `hops` bare hops, back and forth between this process and another. */
 async function startBareHops(): Promise<Hops> {
   const child = spawn(process.execPath, ['-e', echoProgram], { stdio: ['ignore', 'pipe', 'ignore'] });
   const socket = createSocket('udp4');
@@ -115,7 +115,7 @@ async function startBareHops(): Promise<Hops> {
   };
 }
 
-/** Milliseconds of one append and sync in the folder that the disks live in. */
+/** Returns the milliseconds of each append with its sync, in the folder where the nodes keep their disks. */
 function bareSyncs(): readonly number[] {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
   const file = openSync(join(folder, 'log'), 'a');

@@ -1,6 +1,7 @@
 /**
- * States a second of the shipped core on one core, beside a bare breadth-first search of the same shape: vectors of the
- * same length in the same table, and no protocol. The two are taken in turn in one run. Then a larger one's memory.
+ * Measures how many states of the shipped protocol code the explorer visits per second on one core. The baseline is a
+ * bare breadth-first search without a protocol, over vectors of the same length in the same hash table. The two
+ * alternate in one run. Finally, the memory use of a larger search is measured.
  */
 import { singleDecreeFunctions } from '../src/paxos/single/machine.js';
 import { type SingleDecreeBounds, stateLayoutOf } from '../src/sim/explore/single/bounds.js';
@@ -22,10 +23,10 @@ const duel: SingleDecreeBounds = {
   loss: false,
 };
 const { numbersPerState } = stateLayoutOf(duel);
-/** So many values of each number of a bare vector: each step raises one of them. */
+/** The number of values that each element of a bare vector can have. Each step increments one element. */
 const bareValues = 5;
 
-/** Milliseconds of processor time so far: a noisy machine disturbs it least. */
+/** Returns the CPU time so far in milliseconds. Other load on the machine disturbs it less than wall time. */
 function workedMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
@@ -39,7 +40,7 @@ async function explore(bounds: SingleDecreeBounds) {
   return { ...result, perSecond };
 }
 
-/** All vectors of small numbers. */
+/** The baseline: visits all vectors of numbers below `bareValues`. */
 function searchBare(): { readonly states: number; readonly perSecond: number } {
   const started = workedMs();
   const visited = createVisitedStates();
@@ -82,7 +83,7 @@ for (let run = 0; run < runs; run++) {
 }
 const [oursMedian, bareMedian] = [median(ours), median(bare)];
 print(
-  `the shipped core: ${oursMedian.toFixed(0)} states a second on one core (aim ${aim}); a bare search ` +
+  `the protocol code: ${oursMedian.toFixed(0)} states a second on one core (aim ${aim}); a bare search ` +
     `${bareMedian.toFixed(0)}; ratio ${(bareMedian / oursMedian).toFixed(1)}; medians ` +
     `of ${runs}, ${states} and ${bareStates} states`,
 );

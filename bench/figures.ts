@@ -1,10 +1,10 @@
 /** Means, medians and percentiles, and how they are printed. */
 
-/** The value below which `percent` of the samples lie; throws a RangeError where there are none. */
+/** Returns the value below which `percent` of the samples lie. Throws a RangeError if there are no samples. */
 export function percentile(samples: readonly number[], percent: number): number {
   const sorted = [...samples].sort((a, b) => a - b);
   const value = sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))];
-  if (value === undefined) throw new RangeError('a percentile of no samples');
+  if (value === undefined) throw new RangeError('a percentile needs at least one sample');
   return value;
 }
 

@@ -1,6 +1,7 @@
 /**
- * How soon each quirk is caught, and how short a scenario its first failing seed makes: the tables of docs/gallery.md,
- * which `npm run bench -- gallery` writes anew. With names only their rows: `npm run bench -- gallery NAME...`.
+ * Measures how soon each broken version is caught, and to how few steps its first failing seed shrinks. `npm run bench
+ * -- gallery` rewrites the tables of docs/gallery.md. `npm run bench -- gallery NAME...` rewrites only the rows of the
+ * named versions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +26,7 @@ import { verdictAlone } from '../test/sim/judged.js';
 const beginnings = [1, 10_001, 20_001, 30_001, 40_001];
 const seedsMax = 400;
 
-/** A place from which it was not caught counts as one seed more than were tried, and is told. */
+/** A search that missed the bug counts as `seedsMax + 1` seeds. The text says how many searches missed it. */
 function medianOf(seeds: readonly (number | null)[]): string {
   const missed = seeds.filter((each) => each === null).length;
   const counted = median(seeds.map((each) => each ?? seedsMax + 1));
@@ -46,15 +47,15 @@ function rowOf(brokenVersion: BrokenVersion): string {
   return `| \`${name}\` | ${sentence} | ${breaks} | ${inner} | ${third} | ${shrunkOf(brokenVersion, kills)} |`;
 }
 
-/** Of its scenario, each of which has its answer behind it. */
+/** Counts the commands in the version's scenario. Each command is followed by `----` and its output. */
 function commandsOf({ name }: BrokenVersion): string {
   const scenario = readFileSync(join(root, 'gallery', `${name}.txt`), 'utf8');
   return String(scenario.split('\n').filter((line) => line === '----').length);
 }
 
-/** The commands that the shrinker leaves of the first seed that fails, and the property that they violate. */
+/** Shrinks the first failing seed. Returns the number of remaining steps, and the property that they violate. */
 function shrunkOf(brokenVersion: BrokenVersion, kills: readonly Kill[]): string {
-  if (brokenVersion.breaks === 'progress') return '–'; // What never happens is at no event.
+  if (brokenVersion.breaks === 'progress') return '–'; // A lack of progress has no event to shrink to.
   const seed = firstFailing(kills);
   if (seed === null) return 'no seed failed';
   const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
@@ -120,7 +121,7 @@ ${tableOf(brokenBroadcastVersions, rows)}
 const tableOf = (brokenVersions: readonly BrokenVersion[], rows: ReadonlyMap<string, string>): string =>
   brokenVersions.flatMap(({ name }) => rows.get(name) ?? []).join('\n');
 
-/** As the page has them by now, by the names of their quirks. */
+/** Returns the table rows that the page already has, by the name of the broken version. */
 function rowsOn(text: string): Map<string, string> {
   const rows = new Map<string, string>();
   for (const line of text.split('\n')) {

@@ -1,8 +1,8 @@
 /**
- * Havoc: real replicas on disk and real clients under load, while processes are killed, cut off from each other and
- * halted, and somebody sets the wall clock all the time. `npm run bench -- havoc [--replicas 5] [--kills 200]
- * [--partitions 50] [--pauses 20] [--steps MILLISECONDS] [--operations 10000] [--clients 4] [--seed N]`. Ends with exit
- * code 1 where anything is not as it should be.
+ * Fault injection on real processes: replicas with disks and clients run under load, while replicas are killed,
+ * partitioned and paused, and the wall clock keeps jumping. Exits with code 1 if any problem is found.
+ * `npm run bench -- havoc [--replicas 5] [--kills 200] [--partitions 50] [--pauses 20] [--steps MILLISECONDS]
+ * [--operations 10000] [--clients 4] [--seed N]`
  */
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ function optionsOf(args: readonly string[]): { readonly [name in (typeof names)[
     if (value === undefined) continue;
     const least = name === 'replicas' ? 3 : name === 'clients' ? 1 : 0;
     if (typeof value !== 'string' || !/^\d{1,9}$/.test(value) || Number(value) < least) {
-      throw new Error(`--${name}: expected a whole number from ${least} on, found "${value}"`);
+      throw new Error(`--${name}: expected a whole number of at least ${least}, found "${value}"`);
     }
     options[name] = Number(value);
   }

@@ -1,6 +1,7 @@
 /**
- * What it costs to carry a message between hosted programs that talk as fast as they are answered, beside a parent that
- * only joins their pipes: in time of one processor core, since the programs take the others.
+ * Measures the cost of routing a message between hosted programs that answer each other as fast as they can. The
+ * baseline is a parent process that only connects their pipes. The cost is the CPU time of this process, since the
+ * programs use the other cores.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { hostPrograms } from '../src/hosted/hosted-session.js';
@@ -8,13 +9,13 @@ import { print } from './figures.js';
 
 const root = process.argv[2] ?? process.cwd();
 const program = `${root}/bench/chatty-node.mjs`;
-/** Before that the programs are starting. */
+/** The time that the programs get to start before the measurement begins. */
 const warmUpMs = 2_000;
 const measuredMs = 6_000;
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** `heard` sums what all programs heard so far. */
+/** `heard` returns the number of messages that all programs have received so far. */
 async function measure(name: string, heard: () => number): Promise<number> {
   await pause(warmUpMs);
   const [count, before, startedAt] = [heard(), process.cpuUsage(), performance.now()];
@@ -75,7 +76,7 @@ async function bare(): Promise<number> {
     other.stdout.pipe(one.stdin);
   }
   const us = await measure('bare pipes, 2 nodes', () => sumOf(latest));
-  // What one of them still says finds nobody.
+  // A child may still write after the other one was killed. Ignore the resulting errors.
   for (const child of children) child.stdin.on('error', () => {});
   for (const child of children) child.kill('SIGKILL');
   return us;
@@ -83,4 +84,4 @@ async function bare(): Promise<number> {
 
 const [between, joined] = [await hosted(2), await bare()];
 await hosted(5);
-print(`${(between / joined).toFixed(1)} times what the pipes alone cost`);
+print(`${(between / joined).toFixed(1)} times the cost of bare pipes`);

@@ -1,6 +1,7 @@
 /**
- * What the key of several hosts costs: three replicas and a client, each a process of its own that is started as by
- * hand, in memory, under a load of commands of 64 bytes; in turn on one host without a key, and with one.
+ * Measures the cost of message authentication, which clusters on several hosts use. Three replicas with storage in
+ * memory and a client run as standalone processes on one host, under a load of 64-byte commands. Runs without a key and
+ * with a key alternate.
  */
 import { fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -17,16 +18,16 @@ import { batchMax } from './loaded-cluster.js';
 
 const [, script = '', root = '.', role, settings] = process.argv;
 const turns = 5;
-/** Counted and not timed: on a busy machine all takes longer, and is to be as warm. */
+/** Numbers of commands, not durations, so that a busy machine gets the same warm-up as an idle one. */
 const [warmUpFor, measuredFor] = [800_000, 1_000_000];
 const outstanding = 1_000;
 
 type Settings = { readonly ports: readonly number[]; readonly key: string | null };
-/** Commands answered so far, and microseconds of a core that the process took. */
+/** The commands answered so far, and the CPU time of the process in microseconds. */
 type Count = readonly [number, number];
 type Rate = {
   readonly aSecond: number;
-  /** Of all four processes: it tells the same on a machine that is busy with something else. */
+  /** CPU microseconds per command, summed over all four processes. Other load on the machine hardly affects it. */
   readonly usEach: number;
 };
 
@@ -129,7 +130,7 @@ if (role !== undefined && settings !== undefined) {
       `${aSecond(sealed)} with one; median of the ratios ${median(ratios).toFixed(2)} (aim 0.9)`,
   );
   print(
-    `processor time of all four a command: ${usEach(plain)} us without a key, ${usEach(sealed)} us with one; ` +
+    `CPU time per command, in all four processes: ${usEach(plain)} us without a key, ${usEach(sealed)} us with one; ` +
       `median of the ratios ${median(cpuRatios).toFixed(2)}`,
   );
 }

@@ -1,4 +1,4 @@
-/** Replicas and clients as processes under a load, and what their records tell of it. The judge folds all of them. */
+/** Runs replicas and clients as processes under load, and measures them by their records. The checker is on. */
 import { join } from 'node:path';
 import { createJudge, type Judge } from '../src/checker/judge.js';
 import { type OwnedClusterSession, startCluster } from '../src/cluster/live-session.js';
@@ -9,14 +9,14 @@ import type { Preset } from '../src/schema/preset.js';
 import type { ActivityCountsRecord, TraceRecord } from '../src/schema/trace.js';
 
 export type LoadedCluster = {
-  /** Runs the load for a while at full speed: the operations each client keeps unanswered. */
+  /** Runs the load at full speed for a while and measures it. Each client keeps `outstanding` operations pending. */
   measure(outstanding: number, options: { readonly warmUpMs: number; readonly forMs: number }): Promise<Measure>;
-  /** Starts the load at full speed, or ends it. */
+  /** Starts the load at full speed, or stops it if `outstanding` is null. */
   load(outstanding: number | null): Promise<void>;
-  /** Operations answered since the start, as the clients told them last. */
+  /** The number of operations answered since the start, according to the clients' latest reports. */
   answered(): number;
   readonly judge: Judge;
-  /** By node, those of this start. */
+  /** The id of each node's latest process. */
   readonly pids: ReadonlyMap<NodeId, number>;
   readonly runFolder: string;
   close(): Promise<void>;
@@ -25,14 +25,14 @@ export type LoadedCluster = {
 export type Measure = {
   readonly answered: number;
   readonly ms: number;
-  /** Microseconds of each answered operation, ascending. */
+  /** The latency of each answered operation in microseconds, in ascending order. */
   readonly latencies: readonly number[];
-  /** Datagrams that left any node, and syncs of the node that made most of them. */
+  /** `sent` counts the datagrams of all nodes. `syncs` counts the syncs of the node that synced most often. */
   readonly sent: number;
   readonly syncs: number;
 };
 
-/** Three replicas; trace level `decisions`. */
+/** Starts three replicas and the clients, with trace level `decisions`. */
 export async function startLoaded(
   root: string,
   {
@@ -42,7 +42,7 @@ export async function startLoaded(
   }: {
     readonly storage: Preset['storage'];
     readonly clients: number;
-    /** Bounds of the log: `--set batch=`, `--set window=` and `--set snapshot-every=` of a preset. */
+    /** The settings that `--set batch=`, `--set window=` and `--set snapshot-every=` change in a preset. */
     readonly slots?: Bounds;
   },
 ): Promise<LoadedCluster> {
@@ -96,14 +96,14 @@ export async function startLoaded(
   };
 }
 
-/** Of 64 bytes and their numbers as many as a batch text takes. */
+/** The number of 64-byte commands that fit into one batch, with their session and sequence numbers. */
 export const batchMax = 190;
 
 type Bounds = { readonly batchMax: number; readonly window?: number; readonly snapshotEvery?: number };
 
 /**
- * Replicas keep all slots since the last snapshot but one. In memory a snapshot costs nearly nothing, and what is
- * forgotten soon spares the garbage collector its copies; on disk each one is written and synced.
+ * Replicas keep all slots since the last snapshot but one. In memory, snapshots are cheap and frequent, since the
+ * garbage collector need not copy slots that are dropped early. On disk, each snapshot must be written and synced.
  */
 export const slotsOf = (storage: Preset['storage']): Bounds =>
   storage === 'memory' ? { batchMax, snapshotEvery: 100 } : { batchMax };
@@ -135,7 +135,7 @@ async function start(
   return { cluster: started.cluster, judge: createJudge(), ready: started.cluster.ready };
 }
 
-/** Each node's own numbers over its own time: their records do not come at the same moment. */
+/** Compares each node's counters with its own earlier record, since the nodes report at different times. */
 function between(before: ReadonlyMap<number, ActivityCountsRecord>, after: ReadonlyMap<number, ActivityCountsRecord>) {
   const all = { answered: 0, ms: 0, sent: 0, syncs: 0 };
   for (const [node, now] of after) {

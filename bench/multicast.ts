@@ -1,8 +1,8 @@
 /**
- * Values of 64 bytes that 2 clients submit and 2 learners learn over multicast on loopback, a second, without loss and
- * with 10 % lost by each receiver: the programs of the course, a process each, nobody watching. Beside it, in the same
- * run, bare multicast datagrams of the size that the run's own had on average.
- * `npm run bench -- multicast [--seconds 5]`.
+ * Measures how many 64-byte values per second 2 clients submit and 2 learners learn over multicast on loopback, without
+ * loss and with 10 % loss at each receiver. Each of the course's programs is a process, and no dashboard is attached.
+ * The baseline, in the same run, is bare multicast with the same average datagram size.
+ * `npm run bench -- multicast [--seconds 5]`
  */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ const forMs = Number(options.seconds ?? 5) * 1_000;
 const turns = Number(options.turns ?? 3);
 const valueBytes = 64;
 const warmUpMs = 2_000;
-/** More than any machine of today learns in the time. */
+/** Each client has more values than a current machine can decide during the run. */
 const valuesOfClient = 150_000 * Math.ceil((warmUpMs + forMs) / 1_000);
 
 const whole = (value: number): string => Math.round(value).toLocaleString('en');
@@ -39,7 +39,7 @@ type Measure = {
   readonly cpuSeconds: number;
 };
 
-/** What went over loopback in the namespace of a process. */
+/** Returns the traffic so far on the loopback interface, in the network namespace of a process. */
 function trafficAt(pid: number): Traffic {
   const line = /^ *lo: *(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, 'utf8'))?.[1] ?? '';
   const [bytes = 0, datagrams = 0] = line.split(/ +/).map(Number);
@@ -117,12 +117,12 @@ async function take(title: string, loss: readonly string[], aim: number): Promis
       measured.push(found);
       ratios.push(found.rate / (bare * perDatagram));
       print(
-        `${title}: ${whole(found.rate)} values a second (aim ${whole(aim)}), ${perDatagram.toFixed(1)} a datagram of ` +
-          `${whole(bytes)} bytes on average; bare multicast of such: ${whole(bare)} datagrams a second, which would ` +
-          `carry ${whole(bare * perDatagram)} values; ratio ${(found.rate / (bare * perDatagram)).toFixed(2)}`,
+        `${title}: ${whole(found.rate)} values a second (aim ${whole(aim)}), ${perDatagram.toFixed(1)} per datagram ` +
+          `of ${whole(bytes)} bytes on average; bare multicast of this size: ${whole(bare)} datagrams a second, ` +
+          `enough for ${whole(bare * perDatagram)} values; ratio ${(found.rate / (bare * perDatagram)).toFixed(2)}`,
       );
       const each = (found.cpuSeconds / found.learned) * 1_000_000;
-      print(`  processor time: ${each.toFixed(1)} us a value in all processes together: ${found.cpu}`);
+      print(`  CPU time: ${each.toFixed(1)} us per value in all processes together: ${found.cpu}`);
     } finally {
       network.close();
     }
@@ -131,6 +131,6 @@ async function take(title: string, loss: readonly string[], aim: number): Promis
   print(`${title}: median ${whole(rate)} values a second, ratio to bare multicast ${median(ratios).toFixed(2)}`);
 }
 
-print(`multicast: ${valueBytes}-byte values, 2 clients, 2 proposers, 3 acceptors, 2 learners, a process each`);
+print(`multicast: ${valueBytes}-byte values, 2 clients, 2 proposers, 3 acceptors, 2 learners, one process each`);
 await take('nothing lost', [], 100_000);
 await take('10 % lost by each receiver', ['--loss', '10%'], 20_000);

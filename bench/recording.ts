@@ -1,8 +1,8 @@
 /**
- * A long recording, judged by `check`: megabytes a second of processor time, beside a bare process that reads the same
- * lines and parses their JSON; how much memory each takes; and when the first word of it stands on a terminal. Then the
- * same in the dashboard: when it first shows the run, and what it takes until all is read. The recording is of thirty
- * simulated clients of three replicas, as long as is asked for: `-- recording 1000` is of 1 GB.
+ * Measures `check` on a long recording: megabytes per second of CPU time, peak memory, and the time until its first
+ * output in a terminal. The baseline is a bare process that reads the same lines and parses their JSON. Then measures
+ * the dashboard: the time until it shows the run, and the cost of reading all of it. The recording is a simulation of
+ * thirty clients and three replicas. The argument is its size in MB: `-- recording 1000` writes 1 GB.
  */
 import { formatThousands } from '../src/views/words.js';
 import { spawnSync } from 'node:child_process';
@@ -22,7 +22,7 @@ const root = process.argv[2] ?? '.';
 const megabytes = Number(process.argv[3] ?? 100);
 const rounds = megabytes > 300 ? 1 : 5;
 const aim = { megabytesASecond: 15, memory: 300, firstWordMs: 1_000 };
-/** Messages of each client: some more than it takes, since the recording's first line has them all. */
+/** The number of messages per client. It is only a little more than needed, since the first line lists them all. */
 const times = megabytes * 10 + 100;
 
 async function presetOfMany(): Promise<Preset> {
@@ -39,7 +39,7 @@ async function presetOfMany(): Promise<Preset> {
   return { ...preset, clients };
 }
 
-/** Answers its length in bytes. */
+/** Writes the recording and returns its size in bytes. */
 async function record(file: string): Promise<number> {
   const output = openSync(file, 'w');
   let [bytes, lines] = [0, [] as string[]];
@@ -58,7 +58,7 @@ async function record(file: string): Promise<number> {
       if (lines.length === 1_000) flush();
     },
   });
-  while (bytes < megabytes * 1e6) if (!world.advance()) throw new Error('the clients had nothing more to say');
+  while (bytes < megabytes * 1e6) if (!world.advance()) throw new Error('the clients ran out of messages');
   flush();
   closeSync(output);
   return bytes;
@@ -70,14 +70,14 @@ const tells = ['--require', join(root, 'bench', 'usage.cjs')];
 
 function usageOf(args: readonly string[]): Usage {
   const { stderr, status } = spawnSync(process.execPath, [...tells, ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
-  // A refusal is quick, and would look like a very good figure.
+  // A refused recording is handled quickly, and would look like a very good result.
   if (status === exitCodes.badInput) throw new Error(`the recording was refused: ${stderr}`);
   return usageIn(stderr.toString());
 }
 
 function usageIn(output: string): Usage {
   const [, seconds, memory] = /usage ([\d.]+) s (\d+) MB\s*$/.exec(output) ?? [];
-  if (seconds === undefined) throw new Error(`no usage was told: ${output.slice(-500)}`);
+  if (seconds === undefined) throw new Error(`the process did not report its usage: ${output.slice(-500)}`);
   return { seconds: Number(seconds), memory: Number(memory) };
 }
 
@@ -86,7 +86,7 @@ const bareProgram = `
   const lines = require('node:readline').createInterface({ input });
   lines.on('line', (line) => { JSON.parse(line); });`;
 
-/** From the command to the first output with `mark`, or to the end where it is null; in a terminal. */
+/** Runs Node in a terminal. Returns the ms until its output contains `mark`, or until it exits if `mark` is null. */
 function timeInTerminal(args: readonly string[], mark: string | null): Promise<number> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   return new Promise((resolve) => {
@@ -102,7 +102,7 @@ function timeInTerminal(args: readonly string[], mark: string | null): Promise<n
   });
 }
 
-/** In the dashboard, to the end of the file; then it goes to the middle, back to the end, and is left. */
+/** Replays the whole file in the dashboard, jumps to the time 100 s, and quits. */
 async function replayed(file: string): Promise<Usage & { readonly shownMs: number; readonly jumpMs: number }> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   const startedAt = performance.now();
@@ -115,7 +115,7 @@ async function replayed(file: string): Promise<Usage & { readonly shownMs: numbe
     look();
   });
   const ended = new Promise<void>((resolve) => void child.onExit(() => resolve()));
-  /** Answers the time from now until it is on the screen. */
+  /** Returns the milliseconds from now until `text` appears on the screen. */
   const shown = (text: string): Promise<number> => {
     const since = performance.now();
     output = '';
@@ -168,7 +168,7 @@ try {
   );
   print(`reading and parsing the same lines alone: ${told(bare)}; ratio ${(rateOf(bare) / rateOf(ours)).toFixed(1)}`);
   print(
-    `first word on a terminal after ${median(words).toFixed(0)} ms (aim ${aim.firstWordMs}); a bare start of Node ` +
+    `first output on a terminal after ${median(words).toFixed(0)} ms (aim ${aim.firstWordMs}); a bare start of Node ` +
       `${median(starts).toFixed(0)} ms; ratio ${(median(words) / median(starts)).toFixed(1)}; medians of ${rounds}`,
   );
 } finally {

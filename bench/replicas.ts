@@ -1,8 +1,8 @@
 /**
- * Three replicas on loopback under commands of 64 bytes, with the judge on and trace level `decisions`: commands a
- * second in memory, on disk, and on a disk whose every sync takes 5 ms more; and how long one command takes, at growing
- * numbers of them outstanding. Beside it, in the same run, datagrams between bare Node processes, two of them or a
- * client, a leader and two followers, and the disk's syncs.
+ * Measures three replicas on loopback under 64-byte commands, with the checker on and trace level `decisions`.
+ * Throughput is measured in memory, on disk, and on a disk whose syncs take 5 ms longer. Latency is measured with
+ * growing numbers of outstanding commands. The baselines, in the same run, are datagrams between two bare Node
+ * processes, a bare client with a leader and two followers, and bare disk syncs.
  */
 import { join } from 'node:path';
 import { type BareQuorum, startBareQuorum } from './bare-quorum.js';
@@ -16,9 +16,9 @@ const root = process.argv[2] ?? '.';
 const clients = 1;
 const outstandingForRate = 1_000;
 const times = { warmUpMs: 4_000, forMs: 5_000 };
-/** A command's way while nothing else is on: client, leader, the nearest other replica, leader, client. */
+/** The path of a command in an idle cluster: client, leader, the fastest follower, leader, client. */
 const hops = 4;
-/** The leader's own sync and the other's go on side by side, after each other only by a hop. */
+/** The leader and the follower sync in parallel, only one hop apart, so their syncs count as one. */
 const syncsInPath = 1;
 const turns = 5;
 
@@ -60,9 +60,7 @@ async function withCluster<Result>(
     const { state, violations, unknown } = cluster.judge.verdict();
     await cluster.close();
     const why = [...violations.map(({ text }) => text), ...unknown][0];
-    print(
-      `${kind.name}, clients: ${count}; safety is judged to be: ${state}${why === undefined ? '' : `, since ${why}`}`,
-    );
+    print(`${kind.name}, clients: ${count}; safety verdict: ${state}${why === undefined ? '' : `, since ${why}`}`);
   }
 }
 
@@ -75,7 +73,7 @@ async function throughput(kind: Kind, udp: BareUdp, memoryRate: number | null): 
   const bare = await udp.rate(lengths, 32, 2_000);
   print(
     `${kind.name}: ${whole(rate)} commands a second from ${clients} client process with ${outstandingForRate} ` +
-      `outstanding, up to ${batchMax} in a slot, ${perDatagram.toFixed(1)} commands a datagram sent; ` +
+      `outstanding, up to ${batchMax} in a slot, ${perDatagram.toFixed(1)} commands per datagram sent; ` +
       `bare datagrams of the same lengths, ${whole(mean(lengths))} bytes on average, ${whole(bare)} a second, which ` +
       `would carry ${whole(bare * perDatagram)}; ratio ` +
       `${(rate / (bare * perDatagram)).toFixed(2)}` +
@@ -93,7 +91,7 @@ async function throughput(kind: Kind, udp: BareUdp, memoryRate: number | null): 
   return rate;
 }
 
-/** As systems do that know no batches. */
+/** Measures throughput with one command per slot, for comparison with systems that do not batch. */
 async function oneInSlot(kind: Kind): Promise<void> {
   const slots = { batchMax: 1, window: 128 };
   const measured = await withCluster(kind, 1, (cluster) => cluster.measure(100, times), null, slots);
@@ -112,7 +110,7 @@ async function latencies(kind: Kind, udp: BareUdp, quorum: BareQuorum): Promise<
   });
 }
 
-/** One command at a time, in turn with the bare hops and syncs that lie in its path. */
+/** Measures the latency of one command at a time, alternating with the bare hops and syncs of its path. */
 async function alone(kind: Kind, cluster: LoadedCluster, udp: BareUdp, quorum: BareQuorum): Promise<void> {
   const ours: number[] = [];
   const bare: number[] = [];
@@ -132,7 +130,7 @@ async function alone(kind: Kind, cluster: LoadedCluster, udp: BareUdp, quorum: B
   if (kind.storage === 'disk') return;
   const ofPattern = (median(ours) / median(pattern)).toFixed(2);
   print(
-    `${kind.name}, 1 outstanding, beside a bare client, leader and two followers ${us(median(pattern))}; ` +
+    `${kind.name}, 1 outstanding, baseline of a bare client, leader and two followers ${us(median(pattern))}; ` +
       `ratio of p50 ${ofPattern} (aim 1.5)`,
   );
 }
@@ -140,7 +138,10 @@ async function alone(kind: Kind, cluster: LoadedCluster, udp: BareUdp, quorum: B
 const figures = (latencies: readonly number[]): string =>
   `mean ${us(mean(latencies))}, p50 ${us(percentile(latencies, 50))}, p99 ${us(percentile(latencies, 99))}`;
 
-/** `memory` or `disk` measures that alone; behind it `rate` only how much it carries, `slot` that with one in a slot. */
+/**
+ * Optional arguments: `memory` or `disk` measures only that storage. After it, `rate` measures only throughput, and
+ * `slot` only throughput with one command per slot.
+ */
 const [, , , wish, part] = process.argv;
 const chosen = kinds.filter(({ name }) => wish === undefined || name === wish);
 if (part === 'slot') {

@@ -1,8 +1,8 @@
 /**
- * Simulated events a second of one core: seeds under random faults with every property judged after every event, the
- * world alone, seeds that are run twice, and a bare event loop of the same shape (same heap, same number of
- * events and records, no protocol). They are taken in turn in one run, by processor time, so that a noisy machine
- * disturbs all alike.
+ * Measures simulated events per second on one core, in four variants: seeds with random faults and all properties
+ * checked after every event, the simulation without the checker, seeds that are run twice, and a bare event loop (same
+ * heap, same number of events and records, no protocol). The variants alternate in one run and are measured in CPU
+ * time, so other load on the machine affects them equally.
  */
 import { formatThousands } from '../src/views/words.js';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ const root = process.argv[2] ?? '.';
 const rounds = 9;
 const warmUpRounds = 2;
 const seedsOfRound = 40;
-/** Fewer, since they take long. */
+/** Only this many seeds are run twice, since that is slow. */
 const repeatedRuns = 20;
 const shapes = [
   { name: 'run3', acceptors: 3 },
@@ -30,7 +30,7 @@ const shapes = [
   { name: 'duel', acceptors: 5 },
   { name: 'run2', acceptors: 3 },
 ];
-/** As many as lie in the heap of these shapes on average. */
+/** The average number of pending events in the heap for these clusters. */
 const dueAtOnce = 60;
 const aim = 300_000;
 
@@ -46,7 +46,7 @@ async function presets(): Promise<readonly Preset[]> {
   });
 }
 
-/** The world without anybody who looks at its records but to count them. */
+/** Runs the simulation without the checker, and only counts its records. */
 function runAlone(preset: Preset, seed: number): Size {
   let records = 0;
   const onRecord = (): void => {
@@ -62,7 +62,7 @@ function runAlone(preset: Preset, seed: number): Size {
   return { events, records };
 }
 
-/** So many things due at so many moments; each makes its share of records and lets the next one be due. */
+/** The baseline: an event loop in which each event creates its share of the records and schedules a new event. */
 function runBare({ events, records }: Size, seed: number): number {
   const random = seededRandom(seed);
   const heap = createHeap<{ readonly type: 'timer'; readonly node: number }>();
@@ -86,7 +86,7 @@ function runBare({ events, records }: Size, seed: number): number {
   return checksum;
 }
 
-/** Events a second of processor time. */
+/** Returns the events per second of CPU time. */
 function rateOf(events: number, work: () => void): number {
   const before = process.cpuUsage();
   work();
@@ -125,8 +125,8 @@ for (let round = 0; round < warmUpRounds + rounds; round++) {
 const bare = median(rates.bare);
 const told = (rate: number): string => `${formatThousands(Math.round(rate / 1000) * 1000)} events a second of one core`;
 const line = (what: string, rate: number): void =>
-  print(`${what}: ${told(rate)}; ${(bare / rate).toFixed(1)} times a bare event`);
+  print(`${what}: ${told(rate)}; ${(bare / rate).toFixed(1)} times the cost of a bare event`);
 line(`all properties after every event (aim ${formatThousands(aim)})`, median(rates.checked));
-line('the world alone, nobody judging', median(rates.alone));
-line('judged, run a second time over bytes, both traces hashed', median(rates.repeated));
+line('the simulation without the checker', median(rates.alone));
+line('checked, run again with encoded messages, both traces hashed', median(rates.repeated));
 print(`a bare event loop of the same shape: ${told(bare)}`);

@@ -1,4 +1,4 @@
-// Loaded into workers before anything else: every sync takes so many milliseconds more.
+// Preloaded into workers. Makes every sync take PAXOS_TUI_SLOW_SYNC_MS milliseconds longer.
 const fs = require('node:fs');
 const { fdatasync, fdatasyncSync } = fs;
 const ms = Number(process.env.PAXOS_TUI_SLOW_SYNC_MS);

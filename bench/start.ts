@@ -1,14 +1,14 @@
 /**
- * From command to decided, headless, beside a bare Node process that starts as many bare Node processes as the preset
- * has workers; and from command to the first screen, beside a bare start of Node in a terminal. The two are taken in
- * turn in one run, so that a noisy machine disturbs both alike.
+ * Measures start-up times. The time from a headless command to the decision is compared with a bare Node process that
+ * starts as many bare Node processes as the preset has workers. The time to the first screen is compared with a bare
+ * start of Node in a terminal. Each alternates with its baseline, so other load on the machine affects both equally.
  */
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { median, print } from './figures.js';
 
-// With it Node reads certificates at each start, which doubles that of a bare process; our workers are spared it.
+// This variable makes Node read certificates, which doubles a bare start. Our workers do not inherit it.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 const root = process.argv[2] ?? '.';
@@ -19,7 +19,7 @@ const presets = [
   { name: 'run3', workers: 9, aim: null },
 ];
 
-/** Milliseconds from the spawn to the first output that matches, or to the end where `mark` is null. */
+/** Runs Node. Returns the milliseconds until its output matches `mark`, or until it exits if `mark` is null. */
 function time(args: readonly string[], mark: RegExp | null): Promise<number> {
   return new Promise((resolve, reject) => {
     const startedAt = performance.now();
@@ -56,7 +56,7 @@ for (const { name, workers, aim } of presets) {
   );
 }
 
-/** Milliseconds from the spawn to the first output with `mark`, or to the end where it is null; in a terminal of 120x36. */
+/** Like `time`, but in a terminal of 120x36. */
 function timeInTerminal(args: readonly string[], mark: string | null): Promise<number> {
   const pty: typeof import('@lydell/node-pty') = createRequire(join(root, 'package.json'))('@lydell/node-pty');
   return new Promise((resolve) => {

@@ -1,7 +1,8 @@
 /**
- * Ten million commands of 64 bytes through three replicas with snapshots, the judge on: `npm run bench -- ten-million
- * [memory|disk] [millions]`. After each million it tells how much memory every process has and how much the run's
- * folder holds; exit code 1 where any of it goes on growing, or where safety is not seen to hold.
+ * Sends ten million 64-byte commands through three replicas, with snapshots and the checker on. After each million it
+ * prints the memory use of every process and the size of the run's folder. Exits with code 1 if memory or disks keep
+ * growing, or if the verdict is not that safety holds.
+ * `npm run bench -- ten-million [memory|disk] [millions]`
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
@@ -13,19 +14,22 @@ const [, , root = '.', storage = 'memory', millions = '10'] = process.argv;
 const million = 1_000_000;
 const outstanding = 1_000;
 const lookEveryMs = 250;
-/** Without a new answer for so long the run has failed. */
+/** The run fails if no command is answered for this long. */
 const stallMs = 30_000;
-/** Memory settles while the first two millions run: compiled code, full windows, the tables of the judge. */
+/** Memory may grow during the first two million commands: compiled code, full windows, the checker's tables. */
 const settledAfter = 2;
-/** What a process may take more than it had when it had settled: garbage that no collection was due for. */
+/** The allowed growth of a process after that, for garbage that has not been collected yet. */
 const growthMaxMiB = 96;
-/** Of three acceptors: each keeps up to three snapshots' worth of full slots, some 16 KiB each, and the snapshot. */
+/**
+ * The limit for the three disks together. Each holds a snapshot, and up to three snapshot intervals of full slots of
+ * about 16 KiB each.
+ */
 const disksMaxMiB = 144;
 
 type Sample = {
   readonly commands: number;
   readonly rate: number;
-  /** Of each worker by its node, and of this process, which is hub and judge. */
+  /** The memory use of each worker by node name, and of this process, which runs the hub and the checker. */
   readonly memoryMiB: ReadonlyMap<string, number>;
   readonly disksMiB: number;
   readonly recordingMiB: number;
@@ -44,7 +48,7 @@ async function run(cluster: LoadedCluster, goal: number): Promise<readonly Sampl
     const answered = cluster.answered();
     const now = performance.now();
     if (answered > seen) movedAt = now;
-    else if (now - movedAt > stallMs) throw new Error(`nothing was answered for ${stallMs / 1_000} s`);
+    else if (now - movedAt > stallMs) throw new Error(`no command was answered for ${stallMs / 1_000} s`);
     seen = answered;
     if (answered < (samples.length + 1) * million) continue;
     const sample = take(cluster, answered, ((answered - reached) * 1_000) / (now - startedAt));
@@ -83,7 +87,7 @@ function take(cluster: LoadedCluster, commands: number, rate: number): Sample {
 
 const nameOf = (node: number): string => (node < 3 ? `r${node}` : `c${node}`);
 
-/** A checkpoint's unfinished file may be renamed between being named and being looked at. */
+/** Returns 0 for a missing path: a checkpoint's temporary file may be renamed after the folder was listed. */
 function bytesIn(path: string): number {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return 0;
@@ -100,7 +104,7 @@ const header = ({ pids }: LoadedCluster): string =>
 const lineOf = ({ commands, rate, memoryMiB, disksMiB, recordingMiB }: Sample): string =>
   [commands, rate, ...memoryMiB.values(), disksMiB, recordingMiB].map((value) => cell(whole(value))).join('');
 
-/** What grew beyond its bound, one sentence each. */
+/** Returns one sentence for each limit on memory or disk that was exceeded. */
 function problemsOf(samples: readonly Sample[]): readonly string[] {
   const problems: string[] = [];
   const settled = samples.slice(0, settledAfter);
@@ -111,11 +115,11 @@ function problemsOf(samples: readonly Sample[]): readonly string[] {
     const before = most(settled);
     const after = most(later);
     if (!(after <= before + growthMaxMiB)) {
-      problems.push(`${name} grew from ${whole(before)} MiB to ${whole(after)} MiB, ${growthMaxMiB} MiB more at most`);
+      problems.push(`${name} grew from ${whole(before)} MiB to ${whole(after)} MiB (limit: ${growthMaxMiB} MiB more)`);
     }
   }
   const disks = Math.max(...samples.map(({ disksMiB }) => disksMiB));
-  if (disks > disksMaxMiB) problems.push(`the disks held ${whole(disks)} MiB, ${disksMaxMiB} MiB at most`);
+  if (disks > disksMaxMiB) problems.push(`the disks held ${whole(disks)} MiB (limit: ${disksMaxMiB} MiB)`);
   return problems;
 }
 
@@ -133,7 +137,7 @@ try {
   const { state, violations, unknown } = cluster.judge.verdict();
   const doubts = [...violations.map(({ text }) => text), ...unknown];
   const problems = [...problemsOf(samples), ...(state === 'holds' ? [] : [`safety ${state}: ${doubts[0] ?? ''}`])];
-  for (const problem of problems) print(`NOT WELL: ${problem}`);
+  for (const problem of problems) print(`PROBLEM: ${problem}`);
   if (problems.length === 0) print('memory and disk stay bounded, and safety holds');
   process.exitCode = problems.length === 0 ? 0 : 1;
 } finally {

@@ -1,4 +1,4 @@
-/** How long the judge needs for transactions, and how much memory, of a right store and of one that reads old data. */
+/** Measures the checker's time and memory for transactions, with a correct store and with one that has stale reads. */
 import { createJudge } from '../src/checker/judge.js';
 import { seededRandom } from '../src/faults/random.js';
 import { createWorkload } from '../src/hosted/workloads.js';
@@ -10,7 +10,7 @@ const clientCount = 10;
 
 type MicroOperation = readonly [kind: string, key: number, value: unknown];
 
-/** Carries out one transaction after the other. With `staleReads` some reads lack the latest writes. */
+/** A store that executes transactions serially. With `staleReads`, some reads miss the latest writes. */
 function createStore(staleReads: boolean) {
   const lists = new Map<number, readonly unknown[]>();
   let count = 0;
@@ -67,7 +67,7 @@ for (const staleReads of [false, true]) {
     }
     const { user, system } = process.cpuUsage(before);
     const { state, violations } = judge.verdict();
-    const store = staleReads ? 'stale reads' : 'right store';
+    const store = staleReads ? 'stale reads' : 'correct store';
     print(
       `${store}, ${count} transactions: ${((user + system) / 1e6).toFixed(1)} s of a core, ${Math.round(memory / 1e6)} MB: ${state}`,
     );

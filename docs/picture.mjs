@@ -111,7 +111,7 @@ function open(words, columns, rows) {
   const child = pty.spawn(process.execPath, [program, ...words], { cols: columns, rows, name: 'xterm-256color', env });
   const ended = new Promise((resolve) => child.onExit(resolve));
   child.onData((data) => terminal.write(data));
-  // A frame may come in several pieces: between these marks it is half drawn.
+  // A frame may arrive in several pieces. It is incomplete between the two marks of synchronized output (mode 2026).
   let isWhole = true;
   for (const [final, ends] of [
     ['h', false],
@@ -124,7 +124,7 @@ function open(words, columns, rows) {
   }
   const text = () =>
     Array.from({ length: rows }, (_, row) => terminal.buffer.active.getLine(row)?.translateToString() ?? '').join('\n');
-  /** Resolves when the screen shows `pattern`; asked after each write of the emulator. */
+  /** Resolves when the screen shows `pattern`. The screen is checked after each write to the emulator. */
   const shows = (pattern) =>
     new Promise((resolve) => {
       const look = () => {
@@ -146,7 +146,7 @@ function draw(screen, name) {
   process.stdout.write(`${output}\n${screen.text()}\n`);
 }
 
-// The story of README: an acceptor is killed after its promise, and the two others still choose a value. At the slow
+// The README's example: an acceptor is killed after its promise, and the two others still choose a value. At the slow
 // pace the kill comes before the accepts, unless the machine is busy.
 const run = open(['run3', '--pace', 'slow'], 112, 34);
 await run.shows(/a2 +promises 1\.p0/);
@@ -183,7 +183,7 @@ const command = (...words) =>
   execFileSync(process.execPath, [program, ...words], { stdio: ['ignore', 'ignore', 'inherit'] });
 for (const [name, ...words] of [
   ['run2', 'run2'],
-  // The value of the first leader is chosen when it is killed, and the next one finds it.
+  // The first leader is killed when its value is already chosen, and the next leader finds that value.
   ['replicas', 'replicas', '--set', 'faults=[{at: 213ms, kill: 0}]'],
 ]) {
   command('sim', ...words, '--record', recording);

@@ -1,4 +1,4 @@
-/** Carries out one disturbance on a running cluster, and heals it. */
+/** Injects one fault into a running cluster, and heals it. */
 import { noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { NodeAction } from '../../src/schema/preset.js';
@@ -9,11 +9,11 @@ export type Victims = {
   readonly session: Pick<Session, 'request'>;
   readonly replicas: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** Who leads now. */
+  /** Returns the current leader. */
   leader(): NodeId | null;
 };
 
-/** Begins it; what is answered ends it. Each throws the reason where the cluster refuses. */
+/** Injects the fault and returns a function that heals it. Both throw if the cluster refuses the request. */
 export async function disturb(victims: Victims, disturbance: Disturbance): Promise<() => Promise<void>> {
   const { type } = disturbance;
   if (type === 'kill') {
@@ -60,7 +60,7 @@ function faultsOf(victims: Victims, disturbance: Exclude<Disturbance, { type: 'k
   };
 }
 
-/** Where nobody leads, the first replica. */
+/** Returns the target's node. If the target is the leader and none is known, returns the first replica. */
 function nodeOf({ replicas, leader }: Victims, target: Target): NodeId {
   const [first = nodeId(0)] = replicas;
   return target === 'leader' ? (leader() ?? first) : nodeId(target);

@@ -1,13 +1,13 @@
 /**
- * Judges what clients saw, from their own calls and answers alone, apart from the checker's reading of the log: each
- * key's whole history is linearizable, and every append that was acknowledged is in its key's last value, once.
+ * Checks the clients' calls and answers, independently of the checker and the log. The history of each key must be
+ * linearizable, and every acknowledged append must be in its key's final value exactly once.
  */
 import type { SequentialModel } from '../../src/checker/log/key-histories.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
 import { findOrder } from './search.js';
 import type { Operation } from './watch.js';
 
-/** The search tries so many operations of a key before it gives up. */
+/** The number of steps after which the search for one key gives up. */
 const budget = 5_000_000;
 
 const kv: SequentialModel = {
@@ -19,7 +19,7 @@ const kv: SequentialModel = {
   },
 };
 
-/** A sentence for each key whose history fits no order, or for which none was found within the budget. */
+/** Returns a sentence for each key whose history is not linearizable, or whose search ran out of budget. */
 export function judgeHistories(operations: readonly Operation[]): readonly string[] {
   const problems: string[] = [];
   for (const [key, ofKey] of byKey(operations)) {
@@ -43,7 +43,7 @@ function byKey(operations: readonly Operation[]): ReadonlyMap<string, Operation[
   return keys;
 }
 
-/** `listKeys` were only appended to, and read by somebody after all else was answered. */
+/** Finds lost and duplicated appends. `listKeys` were only appended to, and were read at the end of the run. */
 export function judgeAppends(operations: readonly Operation[], listKeys: readonly string[]): readonly string[] {
   const problems: string[] = [];
   for (const key of listKeys) {

@@ -1,7 +1,7 @@
 /**
- * A steady mixed load: lanes that each ask for one operation at a time, on so few keys that they contend. A lane reads
- * what it changes: it compares with the value it saw last. Some keys are only ever appended to, so that in the end each
- * of them shows what was written to it.
+ * A steady mixed load. Each lane sends one operation at a time, and there are so few keys that the lanes contend. A
+ * lane's `cas` expects the value that the lane saw last. Some keys are only appended to, so their final values show all
+ * writes to them.
  */
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
@@ -16,7 +16,7 @@ type Lane = {
   count: number;
 };
 
-/** Who asked for an operation that begins next at a client: a lane, or nobody who goes on after it. */
+/** The lane that requested an operation. Null for a single operation that no other follows. */
 type Asker = Lane | null;
 
 export const contendedKeys: readonly string[] = ['A', 'B', 'C'];
@@ -27,14 +27,14 @@ const pauseMaxMs = 30;
 export class Load {
   readonly #session: Pick<Session, 'request'>;
   readonly #clients: readonly NodeId[];
-  /** Of each client, in the order in which it will begin them. */
+  /** For each client, the lanes whose operations it has not yet invoked, in the order of their requests. */
   readonly #asked = new Map<NodeId, Asker[]>();
   readonly #lanes: readonly Lane[];
   readonly #laneOf = new Map<Operation, Lane>();
   #isOn = false;
   #appends = 0;
   #probes = 0;
-  /** Requests that were refused: then the count of what a client begins is wrong. */
+  /** The reasons of refused requests. After a refusal, `#asked` no longer matches what the client invokes. */
   readonly refusals: string[] = [];
 
   constructor(session: Pick<Session, 'request'>, clients: readonly NodeId[], seed: number) {
@@ -54,7 +54,7 @@ export class Load {
     );
   }
 
-  /** Asked for, and not begun so far. */
+  /** The number of operations that were requested but not yet invoked. */
   get pending(): number {
     return [...this.#asked.values()].reduce((sum, asked) => sum + asked.length, 0);
   }
@@ -68,12 +68,12 @@ export class Load {
     for (const lane of this.#lanes) this.#next(lane);
   }
 
-  /** What is under way is still answered. */
+  /** Stops sending new operations. Pending operations are still answered. */
   stop(): void {
     this.#isOn = false;
   }
 
-  /** Something is asked for now through each client, whatever the lanes wait for. */
+  /** Sends one operation through each client now, even if its lanes are still waiting for answers. */
   probe(): void {
     const number = ++this.#probes;
     for (const client of this.#clients) {
@@ -121,7 +121,7 @@ export class Load {
   }
 }
 
-/** The value that the key has now, as far as the answer shows it. */
+/** Stores the key's current value in the lane, if the answer shows it. */
 function learn({ seen }: Lane, { operation, result }: Operation): void {
   const [verb, key = '', value, next] = operation.split(' ');
   const told = /^no: the value is (.*)$/.exec(result ?? '')?.[1];

@@ -1,24 +1,24 @@
-/** What is to happen to the cluster, drawn from a seed before it starts: who of it "the leader" is shows only then. */
+/** Draws the faults of a run from a seed, before it starts. The target "leader" is resolved only during the run. */
 import { type Random, seededRandom } from '../../src/faults/random.js';
 
-/** A replica by its number, or whoever leads at that moment. */
+/** The number of a replica, or the replica that leads when the fault is injected. */
 export type Target = number | 'leader';
 
 export type Disturbance =
-  /** kill -9 of all of them at once; started again after the hold. */
+  /** Kills all targets at once with kill -9, and restarts them after `holdMs`. */
   | { readonly type: 'kill'; readonly targets: readonly Target[]; readonly holdMs: number }
-  /** `clients`: every second client is on its side. */
+  /** Cuts the target off from the other replicas. With `clients`, every second client is cut off with it. */
   | { readonly type: 'isolate'; readonly target: Target; readonly clients: boolean; readonly holdMs: number }
-  /** No two replicas of different groups hear each other. */
+  /** Drops all messages between replicas of different groups. */
   | { readonly type: 'split'; readonly groups: readonly (readonly number[])[]; readonly holdMs: number }
-  /** What it sends is lost, or what is sent to it, between replicas. */
+  /** Drops either the target's messages to the other replicas, or their messages to it. */
   | { readonly type: 'one-way'; readonly target: Target; readonly loses: 'sent' | 'heard'; readonly holdMs: number }
-  /** SIGSTOP, and SIGCONT after the hold. */
+  /** Sends SIGSTOP, and SIGCONT after `holdMs`. */
   | { readonly type: 'pause'; readonly target: Target; readonly holdMs: number };
 
 export type Counts = { readonly kills: number; readonly partitions: number; readonly pauses: number };
 
-/** As many kills of single processes, partitions and pauses as asked for, in an order drawn, too. */
+/** Returns the requested numbers of kills, partitions and pauses in random order. Each killed process counts. */
 export function drawPlan(counts: Counts, replicas: number, seed: number): readonly Disturbance[] {
   const random = seededRandom(seed);
   const plan: Disturbance[] = [];
@@ -37,7 +37,7 @@ export function drawPlan(counts: Counts, replicas: number, seed: number): readon
 const drawTarget = (random: Random, replicas: number): Target =>
   random.between(0, 1) === 0 ? 'leader' : random.between(0, replicas - 1);
 
-/** Mostly one; sometimes more than the cluster can spare, sometimes all. */
+/** Usually kills one replica, sometimes so many that no quorum is left, and sometimes all. */
 function drawKill(random: Random, replicas: number, left: number): Disturbance & { type: 'kill' } {
   const chance = random.between(1, 20);
   const holdMs = random.between(0, 1_500);

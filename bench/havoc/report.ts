@@ -1,4 +1,4 @@
-/** The report of a run of havoc, line by line. */
+/** Formats the report of a havoc run. */
 import { percentile } from '../figures.js';
 import type { Disturbance } from './plan.js';
 import { type Healing, type Outcome, words } from './run.js';
@@ -26,7 +26,7 @@ export function reportOf(outcome: Outcome): readonly string[] {
     ...slowestLines(healings),
     `verdict: safety ${verdict.state}, ${verdict.checked.length} properties checked`,
     ...(outcome.problems.length > 0
-      ? outcome.problems.map((problem) => `NOT WELL: ${problem}`)
+      ? outcome.problems.map((problem) => `PROBLEM: ${problem}`)
       : ['every history is linearizable, nothing acknowledged is lost, all replicas executed the same history']),
   ];
 }
@@ -43,7 +43,7 @@ function recoveryLines(name: string, healings: readonly Healing[]): readonly str
   return [`${name}: from heal to the first answer ${recovery}; until every replica caught up ${caughtUp}`];
 }
 
-/** Those that took long, for whoever wants to know why. */
+/** Lists the three slowest recoveries that took more than 2 s. */
 function slowestLines(healings: readonly Healing[]): readonly string[] {
   const slow = healings.filter(({ recoveryMs }) => recoveryMs > 2_000);
   return slow

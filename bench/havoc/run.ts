@@ -1,6 +1,6 @@
 /**
- * Replicas on disk and clients as processes, disturbed one time after the other under a steady load. After each
- * disturbance everybody must be served again and every replica catch up; in the end all is judged.
+ * Runs replicas with disks and clients as processes under a steady load, and injects one fault after another. After
+ * each fault, the cluster must answer again and every replica must catch up. The whole run is checked at the end.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,24 +21,24 @@ export type HavocOptions = Counts & {
   readonly clients: number;
   readonly operations: number;
   readonly seed: number;
-  /** A disturbance that was drawn longer is healed by then. */
+  /** The longest duration of a fault. A fault that was planned to last longer is healed after this time. */
   readonly holdMaxMs: number;
-  /** The wall clock of all workers is set by up to so many milliseconds, a hundred times a second. */
+  /** The wall clock of all workers jumps a hundred times per second, to an offset of up to this many ms. */
   readonly steps: number;
-  /** What makes such a wall clock: wall-clock.cjs. */
+  /** The path of wall-clock.cjs, which makes the wall clock jump. */
   readonly wallClockPath: string;
   readonly workerPath: string;
   readonly guardPath: string;
-  /** A copy of the recording stays there where something was found. */
+  /** The file in which the recording is kept, or null to keep none. */
   readonly tracePath: string | null;
 };
 
-/** One disturbance, in milliseconds from the moment at which it was healed. */
+/** The recovery from one fault. Times are in milliseconds since the fault was healed. */
 export type Healing = {
   readonly disturbance: Disturbance;
-  /** To the first answer to an operation that began after it. */
+  /** The time until the first answer to an operation that was invoked after the heal. */
   readonly recoveryMs: number;
-  /** Until every replica had executed all that anybody had executed at that moment. */
+  /** The time until every replica had applied all slots that any replica had applied at the heal. */
   readonly caughtUpMs: number;
 };
 
@@ -50,14 +50,14 @@ export type Outcome = {
   readonly elections: number;
   readonly snapshots: number;
   readonly slots: number;
-  /** Of the replica that has most, at the end. */
+  /** The size of the fullest replica's disk at the end of the run. */
   readonly diskBytes: number;
   readonly verdict: Verdict;
-  /** A sentence for all that is not as it should be; empty where all is. */
+  /** One sentence for each problem that was found. */
   readonly problems: readonly string[];
 };
 
-/** After a heal, everything is to be well again within it. */
+/** The time within which the cluster must recover after a heal. */
 const recoveryLimitMs = 30_000;
 const snapshotEvery = 100;
 
@@ -84,7 +84,7 @@ class Havoc {
 
   static async start(options: HavocOptions): Promise<Havoc> {
     const { workerPath, guardPath, wallClockPath, steps } = options;
-    // For those that are started again, too; this process has read its options long since.
+    // Restarted workers inherit this, too. It does not affect this process, which has already read NODE_OPTIONS.
     process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require "${wallClockPath}"`;
     process.env.PAXOS_TUI_CLOCK_STEPS = String(steps);
     const started = await startCluster(presetOf(options), {
@@ -129,7 +129,7 @@ class Havoc {
     while (this.#watch.operations.length < operations) {
       const before = this.#watch.operations.length;
       const grew = await this.#watch.until(() => this.#watch.operations.length > before, recoveryLimitMs);
-      if (!grew) throw new Error(`nothing was answered for ${recoveryLimitMs / 1000} s after all was healed`);
+      if (!grew) throw new Error(`no operation was answered for ${recoveryLimitMs / 1000} s after the last heal`);
     }
     await this.#settle();
     this.#durationMs = this.#cluster.nowMs() - beganAtMs;
@@ -143,12 +143,12 @@ class Havoc {
     const { top } = this.#watch;
     this.#load.probe();
     const what = `after ${words(disturbance)} was healed`;
-    const recoveryMs = (await this.#answeredFrom(healedAtMs, `nobody was served ${what}`)) - healedAtMs;
+    const recoveryMs = (await this.#answeredFrom(healedAtMs, `no client was served ${what}`)) - healedAtMs;
     await this.#allReach(top, what);
     this.#healings.push({ disturbance, recoveryMs, caughtUpMs: this.#cluster.nowMs() - healedAtMs });
   }
 
-  /** When the first operation that began after this moment, which is now, was answered. */
+  /** Waits until an operation invoked at or after `atMs` (the current time) is answered. Returns that time. */
   async #answeredFrom(atMs: number, problem: string): Promise<number> {
     const { operations } = this.#watch;
     const from = operations.length;
@@ -161,7 +161,7 @@ class Havoc {
       return first < Number.POSITIVE_INFINITY;
     };
     if (await this.#watch.until(isAnswered, recoveryLimitMs)) return first;
-    throw new Error(`${problem}: no operation that began then was answered for ${recoveryLimitMs / 1000} s`);
+    throw new Error(`${problem}: no new operation was answered for ${recoveryLimitMs / 1000} s`);
   }
 
   async #allReach(slot: number, when: string): Promise<void> {
@@ -170,10 +170,10 @@ class Havoc {
     if (await this.#watch.until(isThere, recoveryLimitMs)) return;
     const behind = replicas.filter((node) => this.#watch.appliedBy(node) < slot);
     const places = behind.map((node) => `r${node} executed ${this.#watch.appliedBy(node)}`).join(', ');
-    throw new Error(`not all replicas caught up ${when}: of ${slot} slots ${places} in ${recoveryLimitMs / 1000} s`);
+    throw new Error(`not all replicas caught up ${when}: ${places} of ${slot} slots in ${recoveryLimitMs / 1000} s`);
   }
 
-  /** All is answered, every key is read once more by every client, and all replicas are at the same slot. */
+  /** Waits for all answers, reads every key through every client, and waits until all replicas have caught up. */
   async #settle(): Promise<void> {
     this.#load.stop();
     await this.#allAnswered();
@@ -187,7 +187,7 @@ class Havoc {
   async #allAnswered(): Promise<void> {
     if (await this.#watch.until(() => this.#load.pending === 0 && this.#watch.openCount === 0, recoveryLimitMs)) return;
     const count = this.#watch.openCount + this.#load.pending;
-    throw new Error(`${count} operations have no answer ${recoveryLimitMs / 1000} s after all was healed`);
+    throw new Error(`${count} operations have no answer ${recoveryLimitMs / 1000} s after the last heal`);
   }
 
   async end(problems: string[]): Promise<Outcome> {
@@ -197,10 +197,10 @@ class Havoc {
     const { operations, pids, elections, snapshots, differing } = this.#watch;
     const verdict = this.#judge.verdict();
     problems.push(...verdict.violations.map(({ property, text }) => `${property}: ${text}`));
-    problems.push(...verdict.unknown.map((reason) => `the checker cannot know: ${reason}`));
+    problems.push(...verdict.unknown.map((reason) => `the verdict is unknown: ${reason}`));
     problems.push(...judgeHistories(operations), ...judgeAppends(operations, this.#load.listKeys));
-    problems.push(...differing.map((where) => `another history is executed: ${where}`));
-    problems.push(...this.#load.refusals.map((reason) => `a client was not asked: ${reason}`));
+    problems.push(...differing.map((where) => `the replicas executed different histories: ${where}`));
+    problems.push(...this.#load.refusals.map((reason) => `a request to a client was refused: ${reason}`));
     const left = pids.filter(isRunning);
     if (left.length > 0) problems.push(`processes are left behind: ${left.join(', ')}`);
     return {
@@ -270,7 +270,7 @@ export function words(disturbance: Disturbance): string {
     case 'split':
       return `a partition into ${disturbance.groups.map((group) => group.map(targetWords).join('+')).join(' | ')}`;
     case 'one-way':
-      return `a cut of what ${targetWords(disturbance.target)} ${disturbance.loses === 'sent' ? 'sends' : 'is sent'}`;
+      return `a cut of the links ${disturbance.loses === 'sent' ? 'from' : 'to'} ${targetWords(disturbance.target)}`;
   }
 }
 

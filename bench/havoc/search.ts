@@ -1,16 +1,17 @@
 /**
- * Looks for one order of a whole history that explains all its answers, depth first (Wing & Gong, with Lowe's memory of
- * what was tried): the checker carries all orders along, which many writes that wait together make too many.
+ * Linearizability check: searches depth first for one order of a history that explains all its answers (Wing & Gong,
+ * with Lowe's memoization). The checker tracks all possible orders instead, which are too many if many writes are
+ * pending at once.
  */
 import type { LinearizabilityResult, SequentialModel } from '../../src/checker/log/key-histories.js';
 import type { Operation } from './watch.js';
 
-/** A call or an answer, in a list in the order of time; calls that are placed, and their answers, are taken out. */
+/** A call or an answer, in a list that is ordered by time. A linearized call is removed with its answer. */
 type Entry = { readonly id: number; answer: Entry | null; previous: Entry | null; next: Entry | null };
 
 type Placed = { readonly call: Entry; readonly state: string };
 
-/** `steps`: most operations to try. */
+/** Searches for a linearization. Returns 'unknown' after `steps` steps. */
 export function findOrder(
   model: SequentialModel,
   operations: readonly Operation[],
@@ -46,7 +47,7 @@ export function findOrder(
       entry = entry.next;
       continue;
     }
-    // Its answer came, and it has no place: the latest choice was wrong.
+    // The search reached the answer of a call that is not linearized yet, so it undoes the latest choice.
     const last = placed.pop();
     if (last === undefined) return 'violated';
     done.remove(last.call.id);
@@ -58,7 +59,7 @@ export function findOrder(
   return 'linearizable';
 }
 
-/** An answer stands for itself. */
+/** The `answer` field of an answer points to the entry itself. */
 const isAnswer = (entry: Entry): boolean => entry.answer === entry;
 
 function listOf(sorted: readonly Operation[]): Entry {
@@ -94,7 +95,7 @@ function takeOut(call: Entry): void {
   }
 }
 
-/** In the other direction. */
+/** Undoes `takeOut`, in reverse order. */
 function putBack(call: Entry): void {
   for (const entry of call.answer === null ? [call] : [call.answer, call]) {
     if (entry.previous !== null) entry.previous.next = entry;
@@ -102,7 +103,7 @@ function putBack(call: Entry): void {
   }
 }
 
-/** Which operations have their place: all below a number, and some above it. */
+/** The set of linearized operations: all ids below `#below`, and the ids in `#above`. */
 class Done {
   readonly #flags: Uint8Array;
   readonly #above = new Set<number>();

@@ -1,7 +1,7 @@
 /**
- * A wall clock that is set all the time, for programs started with `--require` of this file: every ten milliseconds by
- * up to PAXOS_TUI_CLOCK_STEPS milliseconds, forwards or back, and alike for all of them. What counts from the machine's
- * start is left as it is.
+ * Makes the wall clock jump in programs that load this file with `--require`. Every 10 ms the clock gets a new offset
+ * of up to PAXOS_TUI_CLOCK_STEPS milliseconds, forwards or back, which is the same in all processes. The monotonic
+ * clock is not changed.
  */
 const stepMaxMs = Number(process.env.PAXOS_TUI_CLOCK_STEPS ?? 0);
 const settingMs = 10;

@@ -1,4 +1,4 @@
-/** What the records tell of a disturbed cluster: who leads, how far each replica is, what clients ask and hear. */
+/** Reads from the records of a havoc run: the leader, the progress of each replica, and the clients' operations. */
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { compareBallots, type Ballot } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
@@ -14,7 +14,7 @@ export type Operation = {
 };
 
 type WatchEvents = {
-  /** The n-th operation of its client begins. */
+  /** Called when a client invokes an operation, in the order of that client's operations. */
   invoked(operation: Operation): void;
   answered(operation: Operation): void;
 };
@@ -26,7 +26,7 @@ export class Watch {
   readonly #events: WatchEvents;
   readonly #open = new Map<string, Operation>();
   readonly #applied = new Map<NodeId, number>();
-  /** Digest of the whole history after each slot, by the first replica that executed it. */
+  /** The history hash after each slot, as reported by the first replica that applied the slot. */
   readonly #histories: number[] = [];
   readonly #waiting = new Set<() => void>();
   #ballot: Ballot | null = null;
@@ -49,7 +49,7 @@ export class Watch {
     return this.#open.size;
   }
 
-  /** The highest slot that anybody applied, plus one. */
+  /** The highest slot that any replica has applied, plus one. */
   get top(): number {
     return Math.max(0, ...this.#applied.values());
   }
@@ -63,7 +63,7 @@ export class Watch {
     for (const check of [...this.#waiting]) check();
   }
 
-  /** False if it does not hold within the limit. Looked at after each batch of records. */
+  /** Waits until `holds()` is true, and checks it after each batch of records. Returns false after `limitMs`. */
   until(holds: () => boolean, limitMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const end = (held: boolean): void => {

@@ -21,29 +21,29 @@ const loadOf = (workload: unknown) => ({ type: 'load', workload });
 
 test.each([
   ['faults', faults({})],
-  ['faults of a client started by hand', ruleWith({ from: 4_000_000_000 })],
-  ['held', { type: 'held', message: key, how: 'duplicate' }],
+  ['faults for a client that was started by hand', ruleWith({ from: 4_000_000_000 })],
+  ['the release of a held message', { type: 'held', message: key, how: 'duplicate' }],
   ['a load', loadOf(load)],
   ['a load of lanes', loadOf(lanes)],
   ['the end of a load', loadOf(null)],
-])('%s', (_name, frame) => {
+])('accepts %s', (_name, frame) => {
   expect(parseDashboardFrame(JSON.stringify(frame))).toEqual(frame);
 });
 
 test.each([
-  ['no JSON', undefined],
+  ['text that is not JSON', undefined],
   ['a frame for workers', { type: 'disk-lies', lies: true }],
-  ['no groups', faults({ groups: undefined })],
-  ['a group of names', faults({ groups: [['p0'], ['a1']] })],
-  ['reordering above 1', ruleWith({ reorderRatio: 1.5 })],
-  ['half a burst', ruleWith({ burst: { enterRatio: 0.1, leaveRatio: 0.5 } })],
-  ['holding neither true nor false', ruleWith({ isHeld: 1 })],
-  ['a key without its step', { type: 'held', message: { ...key, step: undefined }, how: 'drop' }],
-  ['a key with a step of 1.5', { type: 'held', message: { ...key, step: 1.5 }, how: 'drop' }],
-  ['another way to let go', { type: 'held', message: key, how: 'eat' }],
-  ['no word about a load', { type: 'load' }],
+  ['faults without groups', faults({ groups: undefined })],
+  ['a group with names instead of ids', faults({ groups: [['p0'], ['a1']] })],
+  ['a reorder ratio above 1', ruleWith({ reorderRatio: 1.5 })],
+  ['a burst without its loss ratio', ruleWith({ burst: { enterRatio: 0.1, leaveRatio: 0.5 } })],
+  ['an isHeld that is not a boolean', ruleWith({ isHeld: 1 })],
+  ['a message key without its step', { type: 'held', message: { ...key, step: undefined }, how: 'drop' }],
+  ['a message key with a step of 1.5', { type: 'held', message: { ...key, step: 1.5 }, how: 'drop' }],
+  ['an unknown way to release a message', { type: 'held', message: key, how: 'eat' }],
+  ['a load frame without a workload', { type: 'load' }],
   ['lanes of numbers', loadOf({ ...lanes, lanes: [[1]] })],
-  ['a load of another kind', loadOf({ ...load, type: 'heap' })],
-])('not: %s', (_name, frame) => {
+  ['a workload of an unknown type', loadOf({ ...load, type: 'heap' })],
+])('rejects %s', (_name, frame) => {
   expect(parseDashboardFrame(JSON.stringify(frame) ?? 'no JSON')).toBeNull();
 });

@@ -1,6 +1,6 @@
 /**
- * A session on an atomic broadcast whose nodes were started by hand: it finds them by their groups, shows them, and
- * passes requests to them.
+ * A session on an atomic broadcast whose nodes were started by hand. It finds the nodes by their multicast groups,
+ * shows them, and forwards requests to them.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -88,7 +88,7 @@ const learns = (node: NodeId, line: string) => (record: TraceRecord) =>
   record.node === node &&
   record.effects.some((effect) => effect.type === 'chat-log' && effect.lines.includes(line));
 
-test('all roles are found, one more than the file names too, and what a client is asked for is learned', async () => {
+test('the session finds all roles, even an unlisted learner, and learners learn a proposed value', async () => {
   setWallClockAllTheTime();
   const place = await createPlace();
   const session = await place.session();
@@ -105,7 +105,7 @@ test('all roles are found, one more than the file names too, and what a client i
   for (const node of nodes) await place.start(node);
   await Promise.all(nodes.map((node) => seen.untilSome(foundNode(node))));
   expect(await session.request({ type: 'propose', value: 'é', proposer: null, client: null })).toEqual({ ok: true });
-  // Two bytes, each as one character.
+  // The learners print the two UTF-8 bytes of é, each as one character.
   await seen.untilSome(learns(nodeInGroup('learners', 1), '\u00c3\u00a9'));
   await seen.untilSome(learns(extra, '\u00c3\u00a9'));
   const { count, early } = readArrivals(seen.records);
@@ -123,7 +123,7 @@ test('all roles are found, one more than the file names too, and what a client i
   await seen.untilSome((record) => record.kind === 'fate' && record.node === extra && record.fate === 'lost');
 });
 
-test('whoever begins to watch late is told who the acceptors are, who leads, and how far learners came', async () => {
+test('a dashboard that attaches late receives the configuration, the leader and the progress of learners', async () => {
   const place = await createPlace();
   const [acceptor, proposer, learner] = [
     nodeInGroup('acceptors', 1),

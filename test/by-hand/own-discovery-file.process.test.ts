@@ -21,7 +21,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('a second one leaves none, and starts of nodes are counted in the first', () => {
+test('a second dashboard gets no discovery file, and the first file keeps the highest incarnation of a node', () => {
   const file = writeDiscoveryFile(cluster, meeting);
   expect(writeDiscoveryFile(cluster, { ...meeting, startedAtMs: 1 })).toBeNull();
   file?.recordNodeStart(nodeId(0), 3);
@@ -31,7 +31,7 @@ test('a second one leaves none, and starts of nodes are counted in the first', (
   expect(findRunningHub(cluster)).toBeNull();
 });
 
-test('what somebody else wrote in its place is neither changed nor removed', () => {
+test('a dashboard does not change or remove a file that another one overwrote, unless it is stale', () => {
   const file = writeDiscoveryFile(cluster, meeting);
   const [{ path }] = discoveryFilesOf(cluster);
   const others = JSON.stringify({ ...meeting, startedAtMs: 2 });

@@ -45,7 +45,7 @@ const comesIn = async (port: number, name: string, held: Buffer): Promise<string
   return error.message;
 };
 
-test('whoever has the key comes in; with another one, another cluster or plain text nobody does', async () => {
+test('the listener accepts the right key, and refuses another key, another cluster and plain text', async () => {
   let upgrades = 0;
   const { door, strangers } = await doorTo(() => upgrades++);
   expect(await comesIn(door.port, cluster, key)).toBe('Unexpected server response: 418');
@@ -65,7 +65,7 @@ test('whoever has the key comes in; with another one, another cluster or plain t
   expect(strangers).toEqual(['127.0.0.1']);
 });
 
-test('a hub lets go of a node whose host fell silent, and keeps one that answers its pings', async () => {
+test('a hub disconnects a node that does not answer its pings, and keeps a node that does', async () => {
   vi.useFakeTimers({ toFake: ['setInterval'] });
   const links = new Map<number, WorkerLink>();
   let greet: () => void = () => {};
@@ -110,7 +110,7 @@ test('a hub lets go of a node whose host fell silent, and keeps one that answers
   for (const socket of [silent, answering]) socket.terminate();
 });
 
-test('a node lets go of a dashboard whose host fell silent, so that it can look for another one', async () => {
+test('a node closes its connection to a dashboard that does not respond', async () => {
   vi.useFakeTimers({ toFake: ['setInterval'] });
   const server = createSecureServer(tlsServerOptions(cluster, key), (stream) => void stream.on('error', () => {}));
   open.push(server);
@@ -125,7 +125,7 @@ test('a node lets go of a dashboard whose host fell silent, so that it can look 
   await closed;
 });
 
-test('a notice is read as it was written, and nothing else is one', () => {
+test('decodeNotice() returns an encoded notice, and rejects malformed ones and those of other clusters', () => {
   const notice = { cluster, port: 4000, startedAtMs: 5, address: '10.0.0.4', clock: { name: 'a', zeroMs: 1 } };
   expect(decodeNotice(encodeNotice(notice), cluster)).toEqual(notice);
   expect(decodeNotice(encodeNotice(notice), 'fedcba9876543210')).toBeNull();

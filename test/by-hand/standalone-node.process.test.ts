@@ -1,3 +1,4 @@
+/** A node that is started by hand: its port, its disk, and how it answers clients that no file lists. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -34,7 +35,7 @@ const log = (app: LogSettings['app'] = 'kv'): LogSettings => ({
   skipSlot: null,
 });
 
-/** Answers each read by its own operation. */
+/** Answers each read with the text of its operation. */
 const echo: Machine = {
   step: (input) =>
     input.type === 'message' && input.message.type === 'read'
@@ -42,7 +43,7 @@ const echo: Machine = {
       : [],
 };
 
-/** Reads what it is told to, at replica 0. */
+/** A client that sends each proposed value to replica 0 as a read. */
 const asker = (): Machine => ({
   step: (input: Input): Effect[] =>
     input.type === 'propose'
@@ -109,7 +110,7 @@ const answers =
     record.input.message.type === 'client-reply' &&
     record.input.message.answers === text;
 
-test('a replica answers clients that it learns of by their datagrams, each at its own port', async () => {
+test('a replica learns the ports of clients from their datagrams, and answers each at its own port', async () => {
   const port = await freePort();
   const replica = await startOne(port, { node: nodeId(0) });
   expect(replica.node.port).toBe(port);
@@ -119,19 +120,19 @@ test('a replica answers clients that it learns of by their datagrams, each at it
   expect(new Set(clients.map(({ node }) => node.port)).size).toBe(3);
 });
 
-test('a client of another app is refused, and nothing is learned of it', async () => {
+test('a replica refuses a client of another app, and both report the refusal', async () => {
   const port = await freePort();
   const replica = await startOne(port, { node: nodeId(0) });
   const client = await startOne(port, { node: randomClientId(), machine: asker(), logSettings: log('chat') });
   client.node.propose('history', null);
   const refused = await replica.heard(({ kind }) => kind === 'refused');
   expect(refused).toMatchObject({ kind: 'refused', reason: 'other cluster', address: `127.0.0.1:${client.node.port}` });
-  // The client sees that, too.
+  // The client reports the mismatch, too.
   const told = await client.heard(({ kind }) => kind === 'refused');
   expect(told).toMatchObject({ reason: 'other cluster', address: `127.0.0.1:${port}` });
 });
 
-test('a port that is taken is said in one sentence', async () => {
+test('a node whose port is in use fails to start, and says so in one sentence', async () => {
   const port = await freePort();
   await startOne(port, { node: nodeId(0) });
   await expect(startOne(port, { node: nodeId(0) })).rejects.toThrow(
@@ -139,7 +140,7 @@ test('a port that is taken is said in one sentence', async () => {
   );
 });
 
-test('a disk is known again, each start with it is counted, and a disk of another cluster is refused', async () => {
+test('a restart keeps the disk id and increments the incarnation; another cluster refuses the disk', async () => {
   const port = await freePort();
   const first = await startOne(port, { node: nodeId(0), diskFolder: folder });
   first.node.close();
@@ -154,6 +155,6 @@ test('a disk is known again, each start with it is counted, and a disk of anothe
   );
 });
 
-test('ids of clients are no ids of replicas', () => {
+test('random client ids are above the ids of replicas', () => {
   for (let draw = 0; draw < 100; draw++) expect(randomClientId()).toBeGreaterThan(1_000_000);
 });

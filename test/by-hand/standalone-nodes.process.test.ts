@@ -22,7 +22,7 @@ function seats() {
   const conditions = { settings: { seed: 1, rules: [], groups: [] }, pace: 'full' } as unknown as RuntimeSettings;
   const configuration = { proposers: [], acceptors: [], learners: [], clients: [], log };
   const all = new StandaloneNodes(configuration, { add } as unknown as Journal, conditions, () => {});
-  /** Answers what ends its link: with a goodbye, or without. */
+  /** Connects a node. Returns a function that closes its link, either normally or abruptly. */
   const hello = (node: number, incarnation: number) => {
     let close: (hasSaidGoodbye: boolean) => void = () => {};
     const closedNormally = new Promise<boolean>((resolve) => {
@@ -38,7 +38,7 @@ function seats() {
   return { all, told, hello };
 }
 
-test('a node that says goodbye has left, and one that does not is lost', async () => {
+test('a node is recorded as left if its link closes normally, and otherwise as lost', async () => {
   const { all, told, hello } = seats();
   all.markAllNotReporting();
   await hello(0, 1)(true);
@@ -53,7 +53,7 @@ test('a node that says goodbye has left, and one that does not is lost', async (
   expect(all.isReachable(nodeId(0))).toBe(false);
 });
 
-test('the end of an old link says nothing of a node that has a new one', async () => {
+test('a node that has reconnected stays reachable when its old link closes', async () => {
   const { all, told, hello } = seats();
   const endOld = hello(0, 1);
   hello(0, 1);
@@ -62,7 +62,7 @@ test('the end of an old link says nothing of a node that has a new one', async (
   expect(all.isReachable(nodeId(0))).toBe(true);
 });
 
-test('whoever is not in the file is a client as long as it reports', async () => {
+test('a node that is not in the config file is listed as a client while it is connected', async () => {
   const { all, hello } = seats();
   const end = hello(0x10_0000, 1);
   hello(0, 1);
@@ -71,7 +71,7 @@ test('whoever is not in the file is a client as long as it reports', async () =>
   expect(all.configuration.clients).toEqual([]);
 });
 
-test('nobody is taken once the dashboard leaves', () => {
+test('no node is accepted after close()', () => {
   const { all, told, hello } = seats();
   all.close();
   hello(0, 1);

@@ -109,7 +109,7 @@ async function sessionOn({ preset, cluster }: Awaited<ReturnType<typeof createPl
 const responds = (result: string) => (record: TraceRecord) =>
   record.kind === 'step' && record.effects.some((effect) => effect.type === 'respond' && effect.result === result);
 
-test('clients are asked, faults hold, and the watched node goes on without its watcher', async () => {
+test('a session forwards proposals and injects faults, and the nodes keep running after it closes', async () => {
   setWallClockAllTheTime();
   const place = await createPlace();
   const session = await sessionOn(place);
@@ -134,7 +134,7 @@ test('clients are asked, faults hold, and the watched node goes on without its w
   client.propose('get A', null);
   await seen.untilSome((record) => record.kind === 'fate' && record.node === 0 && record.fate === 'lost');
   await session.close();
-  // Its faults go with it: now the client is answered, and the next one who watches sees so.
+  // The faults end with the session, so the client gets answers again. The next session sees them.
   const next = observe(await sessionOn(place));
   await Promise.all([
     next.untilSome((record) => record.kind === 'process' && record.event.type === 'reporting' && record.subject > 0),
@@ -165,7 +165,7 @@ test.each<[SessionRequest, string]>([
   expect(await session.request(request)).toEqual({ ok: false, reason });
 });
 
-test('a replica ends where it runs, as it is asked to; a client is left to whoever types there', async () => {
+test('a session can kill a replica, but a client must be stopped in its own terminal', async () => {
   const place = await createPlace();
   const session = await sessionOn(place);
   const seen = observe(session);
@@ -188,7 +188,7 @@ test('a replica ends where it runs, as it is asked to; a client is left to whoev
   expect(await asked).toBe('kill');
 });
 
-test('one cluster has one watcher; what a dead one left is replaced, and nothing stays', async () => {
+test('a cluster has one dashboard; a stale discovery file is replaced, and close() removes the file', async () => {
   const place = await createPlace();
   const session = await sessionOn(place);
   const options = { cluster: place.cluster, guardPath, programVersion: '0' };
@@ -209,7 +209,7 @@ test('one cluster has one watcher; what a dead one left is replaced, and nothing
   }
 });
 
-test('a runtime folder that is named and not there is no hindrance: nodes and watchers meet elsewhere', async () => {
+test('nodes find the dashboard even if XDG_RUNTIME_DIR names a folder that does not exist', async () => {
   process.env.XDG_RUNTIME_DIR = join(folder, 'of another login');
   vi.stubEnv('TMPDIR', folder);
   const place = await createPlace();
@@ -218,7 +218,7 @@ test('a runtime folder that is named and not there is no hindrance: nodes and wa
   await seen.until(processEvent(0, 'reporting'));
 });
 
-test('a dashboard that cron or `su -` started meets nodes that have a runtime folder', async () => {
+test('nodes with XDG_RUNTIME_DIR find a dashboard that was started without it, as by cron or `su -`', async () => {
   vi.stubEnv('TMPDIR', folder);
   vi.stubEnv('XDG_RUNTIME_DIR', '');
   const place = await createPlace();
@@ -234,14 +234,14 @@ test('a dashboard that cron or `su -` started meets nodes that have a runtime fo
   });
 });
 
-test('without a runtime folder in the environment that of the login is read, too', () => {
+test('without XDG_RUNTIME_DIR, the runtime folder in /run/user is searched, too', () => {
   vi.stubEnv('TMPDIR', folder);
   vi.stubEnv('XDG_RUNTIME_DIR', '');
   const ofLogin = `/run/user/${userId()}/paxos-tui/by-hand`;
   expect(discoveryFolders()).toEqual([join(folder, `paxos-tui-${userId()}`, 'by-hand'), ofLogin]);
 });
 
-test('a node that keeps no disk counts its starts by whoever watches, one watcher after the other', async () => {
+test('a node without a disk gets its incarnation from the dashboard, even from a later one', async () => {
   const place = await createPlace();
   const foundAs = (incarnation: number) => (record: TraceRecord) =>
     record.kind === 'process' && record.event.type === 'reporting' && record.subjectIncarnation === incarnation;

@@ -1,6 +1,6 @@
 /**
- * The causal order of records from nodes that were started by hand. It waits only for nodes that were found and still
- * report.
+ * The causal order of records from nodes that were started by hand. A record waits only for nodes that are connected to
+ * the dashboard.
  */
 import { expect, test } from 'vitest';
 import { CausalOrder } from '../../src/checker/causal.js';
@@ -29,7 +29,7 @@ function createTrace(byHand: boolean) {
       };
       records.push(record);
     },
-    /** A step of `node` that a message of this step of the other one caused, or none. */
+    /** Adds a step of `node`. `cause` is the node, incarnation and step that sent the message, if there is one. */
     step(node: NodeId, incarnation: number, at: number, cause: readonly [NodeId, number, number] | null = null): void {
       const from = cause?.[0] ?? node;
       const key = cause === null ? null : { from, incarnation: cause[1], step: cause[2], part: 0 };
@@ -56,7 +56,7 @@ function handedOn(records: readonly TraceRecord[]) {
 const found: ProcessEvent = { type: 'reporting', port: 1, disk: '0'.repeat(16) };
 const lost: ProcessEvent = { type: 'not-reporting', how: 'lost' };
 
-test('whoever was never found is not waited for, and that is told once', () => {
+test('records do not wait for a node that never connected, and that node is reported once', () => {
   const trace = createTrace(true);
   trace.event(r0, 1, found);
   trace.step(r0, 1, 0);
@@ -67,13 +67,13 @@ test('whoever was never found is not waited for, and that is told once', () => {
   expect({ unheard, waiting }).toEqual({ unheard: [r1], waiting: 0 });
 });
 
-test('in a cluster of ours the same waits', () => {
+test('in a cluster that was not started by hand, a record waits for its sender', () => {
   const trace = createTrace(false);
   trace.step(r0, 1, 0, [r1, 1, 7]);
   expect(handedOn(trace.records)).toEqual({ delivered: [], unheard: [], waiting: 1 });
 });
 
-test('whoever is found in a later life is not waited for in the earlier ones', () => {
+test('records of a node that connects in a later incarnation do not wait for its earlier incarnations', () => {
   const trace = createTrace(true);
   trace.event(r1, 5_000_000, found);
   trace.step(r1, 5_000_000, 40);
@@ -81,7 +81,7 @@ test('whoever is found in a later life is not waited for in the earlier ones', (
   expect(handedOn(trace.records).delivered).toEqual(['gap 1#5000000 0-39', '1#5000000 40', '1#5000000 41']);
 });
 
-test('what a found node is about to tell is waited for, until it is lost, and again when it is back', () => {
+test('records wait for a connected sender, stop waiting when it is lost, and wait again when it reconnects', () => {
   const trace = createTrace(true);
   trace.event(r0, 1, found);
   trace.event(r1, 1, found);

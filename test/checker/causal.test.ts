@@ -1,3 +1,4 @@
+/** The causal order of records, and the verdict when records are reordered, lost in a kill, or missing. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { send } from '../../src/paxos/effect.js';
@@ -42,7 +43,7 @@ function handedOn(records: readonly TraceRecord[], waitingMax?: number) {
 const without = (script: TraceScript, ...lost: readonly StepRecord[]): TraceRecord[] =>
   script.records.filter((record) => !lost.includes(record as StepRecord));
 
-/** Two ballots, a restart from disk in between, all as it should be. */
+/** A correct run with two ballots, and a restart from disk between them. */
 function eventful(): TraceScript {
   const script = TraceScript.decided();
   script.exits(a2);
@@ -60,7 +61,7 @@ function eventful(): TraceScript {
 }
 
 describe('order', () => {
-  test('any order that keeps each node to its own gives the same verdict, good or bad', () => {
+  test("every interleaving of the nodes' records gives the same verdict, for correct and broken runs", () => {
     const good = eventful();
     const bad = eventful();
     const chosen = bad.records.at(-1) as StepRecord;
@@ -78,7 +79,7 @@ describe('order', () => {
     );
   });
 
-  test('a step waits for the step that sent its message, and the verdict for both', () => {
+  test('a step waits for the step that sent its message, and is pending until then', () => {
     const script = TraceScript.decided();
     const votes = script.records.filter((record) => record.node === a2);
     const fold = createJudge();
@@ -90,7 +91,7 @@ describe('order', () => {
     expect(fold.verdict()).toMatchObject({ state: 'holds', pending: 0 });
   });
 
-  test('a restarted node waits for the end of its process before, across one that never reported', () => {
+  test("a restarted node's records wait for its earlier incarnations, even if one of them never reported", () => {
     const script = new TraceScript();
     const last = script.acts(a2);
     const exit = script.exits(a2).records.at(-1);
@@ -99,21 +100,21 @@ describe('order', () => {
     const silent = script.records.filter((record) => record.node === a2 && record.incarnation === 2);
     const back = script.restarts(a2, []);
     const others = script.records.filter((record) => record !== last && record !== exit && !silent.includes(record));
-    // The supervisor's own order stays: the exit that is held back comes before the later ones.
+    // The supervisor's records keep their order, so the delayed exit still comes before the later exits.
     const early = others.filter(({ node }) => node !== null);
     const supervisor = script.records.filter(({ node }) => node === null);
     const { delivered } = handedOn([...early, ...supervisor.slice(0, 1), last, ...supervisor.slice(1)]);
     expect(delivered.map(({ record }) => record)).toEqual([last, back]);
   });
 
-  test('a record that is told twice is heard once', () => {
+  test('a record that arrives twice is delivered once', () => {
     const { records } = TraceScript.decided();
     expect(handedOn([...records, ...records]).delivered).toEqual(handedOn(records).delivered);
   });
 });
 
 describe('lost reports', () => {
-  test('once its process is gone, what others received counts as evidence of what it sent', () => {
+  test('after a node has exited, the messages that others received are evidence of what it sent', () => {
     const script = TraceScript.decided();
     const [vote] = script.records.filter((record) => record.node === a3).slice(-1) as StepRecord[];
     if (vote === undefined) throw new Error('a3 said nothing');
@@ -124,7 +125,7 @@ describe('lost reports', () => {
     expect(verdictOf(without(script, vote))).toMatchObject({ state: 'holds', pending: 0, unknown: [] });
   });
 
-  test('a kill between a sync and its report is fine: the disk fills in what the report would have said', () => {
+  test('a kill between a sync and its report is no violation, since the disk shows the vote at the restart', () => {
     const script = TraceScript.decided();
     const [vote] = script.records.filter((record) => record.node === a3).slice(-1) as StepRecord[];
     if (vote === undefined) throw new Error('a3 said nothing');
@@ -134,7 +135,7 @@ describe('lost reports', () => {
     expect(verdictOf(without(script, vote))).toMatchObject({ state: 'holds', pending: 0, unknown: [] });
   });
 
-  test('a promise that only its receiver can tell of is held against the disk of the next start', () => {
+  test('a promise that only its receiver reported must be on the disk at the next start', () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     const promised = script.promises(a2, prepared, '1.0', null);
@@ -150,7 +151,7 @@ describe('lost reports', () => {
     ]);
   });
 
-  test('the same promise, heard only after the next start was judged, is held against it too', () => {
+  test('that promise is also checked if it is received after the restart', () => {
     const script = new TraceScript();
     const promised = script.promises(a2, script.prepares('1.0', 'x'), '1.0', null);
     script.exits(a2);
@@ -159,7 +160,7 @@ describe('lost reports', () => {
     expect(verdictOf(without(script, promised)).violations).toMatchObject([{ property: 'promise-monotone' }]);
   });
 
-  test('a value out of a lost step is unknown until its client is found', () => {
+  test("the verdict on a value from a lost step is unknown until its client's record arrives", () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     const asked = script.records.find((record) => record.node === c6) as StepRecord;
@@ -177,7 +178,7 @@ describe('lost reports', () => {
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });
 
-  test('tails of any length, lost by any kill, raise no alarm', () => {
+  test('losing any number of last records of killed nodes causes no violation', () => {
     const script = eventful();
     for (const node of [p0, a3, l5]) script.exits(node);
     fc.assert(
@@ -192,7 +193,7 @@ describe('lost reports', () => {
 });
 
 describe('gaps', () => {
-  test('a gap is unknown and says where it is', () => {
+  test('a gap makes the verdict unknown, and the reason names the missing record', () => {
     const script = TraceScript.decided();
     const votes = script.records.filter((record) => record.node === p0);
     const gone = votes[1] as StepRecord;
@@ -202,7 +203,7 @@ describe('gaps', () => {
     });
   });
 
-  test('what may have happened in a gap is no violation', () => {
+  test('missing records never turn a correct run into a violation', () => {
     const script = TraceScript.decided();
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: script.records.length - 1 })), (lost) => {
@@ -212,7 +213,7 @@ describe('gaps', () => {
     );
   });
 
-  test('what contradicts itself is a violation in spite of a gap', () => {
+  test('a contradiction in the remaining records is a violation despite a gap', () => {
     const script = TraceScript.decided();
     const low = script.prepares('0.1', 'y');
     script.acts(a2);
@@ -225,7 +226,7 @@ describe('gaps', () => {
     });
   });
 
-  test('a gap in what the supervisor says is unknown', () => {
+  test("a gap in the supervisor's records makes the verdict unknown", () => {
     const script = new TraceScript();
     script.supervisor({ kind: 'note', level: 'info', text: 'lost' });
     const note = script.records.at(-1);
@@ -235,7 +236,7 @@ describe('gaps', () => {
     ]);
   });
 
-  test('a trace that ends while records wait is unknown', () => {
+  test('the verdict is unknown if the trace ends while records still wait', () => {
     const script = TraceScript.decided();
     script.supervisor({ kind: 'end', reason: 'cut' });
     const cut = script.records.filter((record) => record.node !== a2);
@@ -246,7 +247,7 @@ describe('gaps', () => {
     ]);
   });
 
-  test('records wait in bounded number', () => {
+  test('the number of waiting records is bounded', () => {
     const script = new TraceScript();
     const silent = script.acts(a2, writesAccepted('1.0', 'x'), send([l5], accepted('1.0', 'x')));
     for (let receipts = 0; receipts < 100; receipts++) script.hears(l5, silent);

@@ -36,10 +36,10 @@ import {
   wrongLogs,
 } from './wrong-facts.js';
 
-/** Places that each change is tried at. */
+/** The maximum number of places in a recording at which each change is tried. */
 const placesMax = process.env.PAXOS_TUI_LONG === undefined ? 5 : 1_000;
 
-/** With the end that makes it whole. */
+/** Returns the records of a run, followed by an end record. */
 function recorded(run: (onRecord: (record: TraceRecord) => void) => unknown): readonly TraceRecord[] {
   const records: TraceRecord[] = [];
   run((record) => void records.push(record));
@@ -54,7 +54,7 @@ const record = (preset: Preset, untilMs: number): readonly TraceRecord[] =>
     world.runUntil(() => false, { atMs: untilMs, events: 1_000_000 });
   });
 
-/** One ends in order, and comes back from its disk. */
+/** Stops the node gracefully, and restarts it from its disk. */
 const restartOf = (node: NodeId): Preset['events'] => [
   { atMs: 600, action: { type: 'stop', node } },
   { atMs: 1_200, action: { type: 'restart', node, wipe: false } },
@@ -103,10 +103,10 @@ beforeAll(async () => {
   };
 });
 
-/** Schedules that are looked at for something to change; one in ten or twenty has the rarest of it. */
+/** The number of seeds that are searched for a fact to change. The rarest fact occurs in one of 10 to 20 seeds. */
 const seedsMax = 200;
 
-/** The wrong recordings that the change makes of the run that it is for. */
+/** Returns the incorrect recordings that result from applying the change to the run. */
 function wrongOf(run: RunName, change: StepChange): readonly (readonly TraceRecord[])[] {
   const plain = right.get(run as PlainRunName);
   if (plain !== undefined) return wrongRuns(plain, change, placesMax);
@@ -120,7 +120,7 @@ function wrongOf(run: RunName, change: StepChange): readonly (readonly TraceReco
   return [];
 }
 
-test.each(plainNames)('nothing is wrong with the right run: %s', (name) => {
+test.each(plainNames)('the unchanged run has no violation: %s', (name) => {
   const records = right.get(name) ?? [];
   const told = name === 'decrees' ? [records] : [records, factsIn(records)];
   for (const each of told) expect(verdictOf(each)).toMatchObject({ state: 'holds', violations: [] });
@@ -151,7 +151,7 @@ describe.each(Object.entries({ 'a log': wrongLogFacts, 'an atomic broadcast': wr
 
 const notByOneFact: readonly PropertyName[] = ['bank-total', 'progress'];
 
-test('each property that is checked has a wrong fact at each level', () => {
+test('at each level, every checked property has a changed fact that violates it', () => {
   const missing = (names: readonly PropertyName[], wrongs: readonly Wrong<unknown>[]): readonly PropertyName[] =>
     names.filter((name) => !notByOneFact.includes(name) && !wrongs.some(({ property }) => property === name));
   const atDecisions = <Name extends Parameters<typeof isChecked>[0]>(names: readonly Name[]) =>

@@ -6,15 +6,15 @@ import type { Effect, Input, PersistRecord } from '../../src/paxos/effect.js';
 import type { Message } from '../../src/paxos/message.js';
 import type { ProtocolEventsRecord, ProtocolEvent, StepRecord, TraceRecord } from '../../src/schema/trace.js';
 
-/** What stands in the fact's place; null where this change has nothing to take. */
+/** Returns the facts that replace `fact`, or null if the change does not apply to it. */
 type Changed<Fact> = (fact: Fact, record: StepRecord) => readonly Fact[] | null;
 
-/** Something in a step that can be another: an effect, or what a disk held. */
+/** A change to a step: to one of its effects, or to a record that the node recovered from its disk. */
 export type StepChange = { readonly effect?: Changed<Effect>; readonly held?: Changed<PersistRecord> };
 
 export type FactChange = (fact: ProtocolEvent, record: ProtocolEventsRecord) => readonly ProtocolEvent[] | null;
 
-/** An effect of this type, changed; null where the function says so. */
+/** Changes effects of this type. `change` returns null to leave an effect unchanged. */
 export function effect<Type extends Effect['type']>(
   type: Type,
   change: (fact: Effect & { type: Type }, record: StepRecord) => readonly Effect[] | null,
@@ -45,7 +45,7 @@ export function sent<Type extends Message['type']>(
   });
 }
 
-/** What a disk held at a start. */
+/** Changes records of this type that a node recovered from its disk at a start. */
 export function held<Type extends PersistRecord['type']>(
   type: Type,
   change: (fact: PersistRecord & { type: Type }) => readonly PersistRecord[] | null,
@@ -54,7 +54,7 @@ export function held<Type extends PersistRecord['type']>(
   return { held: (fact) => (isIt(fact) ? change(fact) : null) };
 }
 
-/** At most so many wrong recordings by the change, from places that are spread over the right one. */
+/** Returns up to `most` recordings, each changed at one place. The places are spread over the recording. */
 export function wrongRuns(
   records: readonly TraceRecord[],
   { effect: ofEffect, held: ofDisk }: StepChange,
@@ -76,7 +76,7 @@ export function wrongRuns(
   return spread(versions, most).map(({ at, record }) => records.with(at, record));
 }
 
-/** The same at trace level `decisions`. */
+/** Like `wrongRuns`, for trace level `decisions`. */
 export function wrongFacts(
   records: readonly TraceRecord[],
   change: FactChange,
@@ -92,7 +92,7 @@ export function wrongFacts(
   return spread(versions, most).map(({ at, record }) => records.with(at, record));
 }
 
-/** Each list in which one of the facts is changed. */
+/** Returns all copies of the list in which exactly one fact is changed. */
 function replaced<Fact>(facts: readonly Fact[], change: (fact: Fact) => readonly Fact[] | null): (readonly Fact[])[] {
   return facts.flatMap((fact, at) => {
     const instead = change(fact);

@@ -17,13 +17,13 @@ function clocksOf(change: Partial<typeof run>): Clocks {
   return clocks;
 }
 
-test('workers share the steady clock that the run names', () => {
+test('workers share the monotonic clock that the run record names', () => {
   const clocks = clocksOf({ url, clock: 'c' });
   expect(clocks.clockOf(p0, 1)).toEqual({ name: 'c', isMonotonic: true });
   expect(clocks.msBetween(at, { ...at, node: a2, atMs: 5 })).toBe(5);
 });
 
-test('a node that was found has the clock that it named, and one that named none proves no order', () => {
+test('a connected node has the clock that it reported; without one, its times cannot be compared', () => {
   const clocks = clocksOf({ url, clock: 'c', byHand: true });
   const found = { type: 'reporting', port: 1, disk: '00000000000000aa' } as const;
   for (const record of new TraceScript()
@@ -34,13 +34,13 @@ test('a node that was found has the clock that it named, and one that named none
   }
   expect(clocks.clockOf(a2, 1)).toEqual({ name: 'c', isMonotonic: true });
   expect(clocks.clockOf(a3, 1)).toMatchObject({ isMonotonic: false });
-  // Another one without a name may be on a third host.
+  // A second node without a named clock may be on a third host.
   for (const record of new TraceScript().process(a4, found).records.slice(1)) clocks.fold(record);
   expect(clocks.clockOf(a4, 1).name).not.toBe(clocks.clockOf(a3, 1).name);
   expect(clocks.msBetween({ ...at, node: a2 }, { ...at, node: a3 })).toBe(null);
 });
 
-describe('a recording that names no clock is believed', () => {
+describe('the clock of a recording that names no clock', () => {
   const step = (node: typeof p0, sequence: number, atMs: number, cause: StepRecord['cause']): StepRecord => {
     const message: Message = prepare('1.0');
     return {
@@ -57,8 +57,8 @@ describe('a recording that names no clock is believed', () => {
   const key = { from: p0, incarnation: 1, step: 4, part: 0 };
 
   test.each([
-    ['as long as messages arrive after they were sent', 10, true],
-    ['no more once one arrived before', 9.999, false],
+    ['counts as monotonic while no message arrives before it was sent', 10, true],
+    ['does not count as monotonic after a message arrived before it was sent', 9.999, false],
   ])('%s', (_, arrivedAtMs, isSteady) => {
     const clocks = clocksOf({ url });
     for (const each of [step(p0, 4, 10, null), step(a2, 0, arrivedAtMs, key)]) clocks.recordStep(each);

@@ -1,3 +1,4 @@
+/** The expectations `decided` and `undecided` of a preset: when they are open, hold or fail. */
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { createExpectation } from '../../src/checker/expectation.js';
@@ -38,12 +39,12 @@ describe('a decision is expected', () => {
     });
   });
 
-  test('the dead do not count, but some learner must live', () => {
+  test('nodes that have exited do not count, but at least one learner must be running', () => {
     expect(stateOf(decides(expecting('decided'), l5).exits(c6), 10).state).toBe('held');
     expect(stateOf(decides(expecting('decided'), c6).exits(l5), 10).state).toBe('open');
   });
 
-  test('it is about the decree that is open', () => {
+  test('it applies to the current decree', () => {
     const script = decides(expecting('decided'), l5, c6);
     expect(stateOf(script.supervisor({ kind: 'decree', decree: (decree + 1) as typeof decree }), 10).state).toBe(
       'open',
@@ -60,7 +61,7 @@ describe('no decision is expected', () => {
     });
   });
 
-  test('it fails as soon as anybody decides, whatever is opened afterwards', () => {
+  test('it fails as soon as any node decides, even if a new decree is opened afterwards', () => {
     const script = decides(expecting('undecided'), l5);
     expect(stateOf(script, 10).text).toBe('x is decided, though no decision was expected');
     expect(stateOf(script.supervisor({ kind: 'decree', decree: (decree + 1) as typeof decree }), 10).state).toBe(
@@ -69,6 +70,6 @@ describe('no decision is expected', () => {
   });
 });
 
-test('nothing is said of a run that has not begun', () => {
+test('the expectation is open before the run has begun', () => {
   expect(createExpectation().state(10_000)).toEqual({ state: 'open', text: 'the run has not begun' });
 });

@@ -34,7 +34,7 @@ function mayCome(head: TraceRecord, queues: ReadonlyMap<string, TraceRecord[]>, 
   return (queues.get(streamOf(head.subject, head.subjectIncarnation)) ?? []).length === 0;
 }
 
-/** What a kill takes along: the last reports of incarnations that ended, as many as `lostOf` says. */
+/** Removes the last records of each incarnation that exited, as a kill does. `lostOf` returns how many. */
 export function loseTails(
   records: readonly TraceRecord[],
   lostOf: (node: number, incarnation: number) => number,

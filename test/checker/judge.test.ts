@@ -1,3 +1,4 @@
+/** The checker of single-decree Paxos on handwritten traces: correct runs, and a violation of each property. */
 import { describe, expect, test } from 'vitest';
 import { type Effect, send } from '../../src/paxos/effect.js';
 import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict.js';
@@ -32,7 +33,7 @@ function chosenThenPrepared() {
   return { script, prepared };
 }
 
-describe('a run that keeps the rules', () => {
+describe('a correct run', () => {
   test('holds, with nothing pending', () => {
     expect(verdictOf(TraceScript.decided().records)).toEqual({
       state: 'holds',
@@ -59,7 +60,7 @@ describe('a run that keeps the rules', () => {
     expect(verdictOf(script.records).state).toBe('holds');
   });
 
-  test('an old vote, told again on a query after a higher promise, is no violation', () => {
+  test('an old vote that is resent for a query after a higher promise is no violation', () => {
     const { script, prepared } = chosenThenPrepared();
     script.promises(a3, prepared, '2.1', proposal('1.0', 'x'));
     const asked = script.acts(c6, send([a3], { type: 'query', decree }));
@@ -68,8 +69,8 @@ describe('a run that keeps the rules', () => {
   });
 });
 
-describe('what is decided', () => {
-  test('agreement: a learner decides another value than was decided', () => {
+describe('rules for decisions', () => {
+  test('agreement: a learner decides a value other than the decided one', () => {
     const script = TraceScript.decided();
     const lied = script.acts(p1, send([c6], decision('2.1', 'y')));
     script.prepares('3.1', 'y');
@@ -102,8 +103,8 @@ describe('what is decided', () => {
   });
 });
 
-describe('what acceptors may do', () => {
-  test('promise-monotone: an acceptor promises less than it promised', () => {
+describe('rules for acceptors', () => {
+  test('promise-monotone: an acceptor promises a lower ballot after a higher one', () => {
     const script = new TraceScript();
     const low = script.prepares('1.0', 'x');
     const high = script.prepares('2.1', 'y');
@@ -116,7 +117,7 @@ describe('what acceptors may do', () => {
     });
   });
 
-  test('promise-monotone: an acceptor sends a lower promise again than it has written down since', () => {
+  test('promise-monotone: an acceptor sends a promise below the one that it has persisted', () => {
     const script = new TraceScript();
     const low = script.prepares('1.0', 'x');
     const high = script.prepares('2.1', 'y');
@@ -128,7 +129,7 @@ describe('what acceptors may do', () => {
     });
   });
 
-  test('promise-monotone: an acceptor sends a promise that it never wrote down', () => {
+  test('promise-monotone: an acceptor sends a promise that it never persisted', () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     script.hears(a2, prepared, send([p0], promise('1.0', null)));
@@ -147,7 +148,7 @@ describe('what acceptors may do', () => {
     expect(broken(script)).toEqual(['accept-respects-promise']);
   });
 
-  test('accept-respects-promise: a refusal in the guise of a vote is caught', () => {
+  test('accept-respects-promise: an acceptor sends a vote that it never persisted', () => {
     const script = TraceScript.decided();
     const low = script.acts(p0, send([a4], accept('1.0', 'x')));
     script.hears(a4, low, send([p0, l5], accepted('1.0', 'x')));
@@ -155,14 +156,14 @@ describe('what acceptors may do', () => {
   });
 });
 
-describe('what proposers may propose', () => {
+describe('rules for proposers', () => {
   test('one-value-per-ballot: a resend carries another value', () => {
     const script = TraceScript.decided();
     script.acts(p0, send([a4], accept('1.0', 'y')));
     expect(broken(script)).toEqual(['one-value-per-ballot']);
   });
 
-  test('safe-at: a proposer overlooks what a promise reported', () => {
+  test('safe-at: a proposer ignores the vote that a promise reported', () => {
     const { script, prepared } = chosenThenPrepared();
     const first = script.promises(a3, prepared, '2.1', proposal('1.0', 'x'));
     const second = script.promises(a4, prepared, '2.1', null);
@@ -179,7 +180,7 @@ describe('what proposers may propose', () => {
     });
   });
 
-  test('safe-at: an acceptor takes what goes against the chosen value, and nobody tells who proposed it', () => {
+  test('safe-at: an acceptor accepts a value that conflicts with the chosen one, and no proposal is recorded', () => {
     const script = TraceScript.decided();
     script.acts(a4, writesAccepted('2.1', 'y'));
     const [violation] = verdictOf(script.records).violations;
@@ -189,7 +190,7 @@ describe('what proposers may propose', () => {
     });
   });
 
-  test('agreement: two quorums accept two values, and nobody tells of a decision', () => {
+  test('agreement: two quorums accept two values, although no node reports a decision', () => {
     const script = new TraceScript();
     for (const [ballot, value] of [
       ['1.0', 'x'],
@@ -213,14 +214,14 @@ describe('what proposers may propose', () => {
     expect(broken(script)).toEqual(['safe-at']);
   });
 
-  test('safe-at: a proposer goes on without a quorum of promises', () => {
+  test('safe-at: a proposer proposes without a quorum of promises', () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     script.proposes(script.promises(a2, prepared, '1.0', null), '1.0', 'x', null);
     expect(broken(script)).toEqual(['safe-at']);
   });
 
-  test('safe-at: a promise heard twice is one promise', () => {
+  test('safe-at: a proposer counts a duplicated promise twice', () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     const promised = script.promises(a2, prepared, '1.0', null);
@@ -229,15 +230,15 @@ describe('what proposers may propose', () => {
     expect(broken(script)).toEqual(['safe-at']);
   });
 
-  test('safe-at: a promise hides what its acceptor accepted', () => {
+  test('safe-at: a promise omits the vote of its acceptor', () => {
     const { script, prepared } = chosenThenPrepared();
     script.promises(a3, prepared, '2.1', null);
     expect(broken(script)).toEqual(['safe-at']);
   });
 });
 
-describe('what counts as chosen', () => {
-  test('chosen-means-quorum: a proposer counts one vote heard twice as two', () => {
+describe('rules for chosen values', () => {
+  test('chosen-means-quorum: a proposer counts a duplicated vote twice', () => {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
     const promised = [script.promises(a2, prepared, '1.0', null), script.promises(a3, prepared, '1.0', null)] as const;
@@ -263,7 +264,7 @@ describe('what counts as chosen', () => {
     expect(broken(script)).toEqual(['learned-means-chosen']);
   });
 
-  test('learned-means-chosen: a client is told what nobody decided', () => {
+  test('learned-means-chosen: a client receives a decision for a value that was not chosen', () => {
     const script = new TraceScript();
     script.prepares('1.0', 'x');
     const rumour = script.acts(p0, send([c6], decision('1.0', 'x')));
@@ -273,7 +274,7 @@ describe('what counts as chosen', () => {
 });
 
 describe('many decrees', () => {
-  test('the decision of a decree that was let go of still holds everyone to it', () => {
+  test('agreement is still checked in an old decree whose votes were dropped', () => {
     const script = TraceScript.decided();
     const later = { ...proposal('1.0', 'x') };
     for (let number = 1; number <= 1_000; number++) {
@@ -298,7 +299,7 @@ describe('many decrees', () => {
   });
 });
 
-test('a trace without the record of its run is unknown', () => {
+test('the verdict is unknown if the trace has no run record', () => {
   expect(verdictOf(TraceScript.decided().records.slice(1))).toMatchObject({
     state: 'unknown',
     unknown: ['the recording lacks its first line, which describes the run'],

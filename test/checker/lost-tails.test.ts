@@ -26,7 +26,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** Loses tails of any length in several ways, and tells what is left in the order of time and in another one. */
+/** Removes random numbers of last records of exited nodes, and checks the rest in time order and interleaved. */
 function expectNoAlarm(records: readonly TraceRecord[], seed: number): void {
   for (let attempt = 0; attempt < 4; attempt++) {
     const random = seededRandom(hashNumbers(seed, attempt));
@@ -39,13 +39,13 @@ function expectNoAlarm(records: readonly TraceRecord[], seed: number): void {
   }
 }
 
-/** The first seeds, and some that once raised an alarm. */
+/** Returns the first seeds, and the `known` seeds that once caused a false violation. */
 const seedsOf = (known: readonly number[]): readonly number[] => [
   ...Array.from({ length: isLong ? 300 : 1 }, (_, index) => index + 1),
   ...known,
 ];
 
-describe('tails of any length, lost by any kill, raise no alarm', () => {
+describe('losing any number of last records of killed nodes causes no violation', () => {
   test.each([
     ['replicas', [27, 39, 49, 98, 106]],
     ['bank', [34, 39, 88]],
@@ -78,7 +78,7 @@ describe('tails of any length, lost by any kill, raise no alarm', () => {
   });
 });
 
-/** Ends the run at its record `at`: each process exits in order, and its last reports do not arrive any more. */
+/** Ends the run at record `at`. Each process exits gracefully, but its last records are lost. */
 function interrupted(records: readonly TraceRecord[], at: number, lostOf: () => number): readonly TraceRecord[] {
   const told = records.slice(0, at);
   const living = new Map<NodeId, number>();
@@ -101,7 +101,7 @@ function interrupted(records: readonly TraceRecord[], at: number, lostOf: () => 
   );
 }
 
-test('an interrupted run is not accused of what its processes could not report any more', async () => {
+test('an interrupted run has no violation, although the last records of its processes are lost', async () => {
   const preset = smallPresetOf(await presetNamed('stress'));
   for (const seed of seedsOf([13])) {
     const records: TraceRecord[] = [];
@@ -145,7 +145,7 @@ test('the answer of a killed leader may reach its client through another replica
 
 const isServedRead = ({ type }: Effect): boolean => type === 'read-served';
 
-test('whatever a hosted program did not report, its clients tell what is judged', () => {
+test("lost records of a hosted program do not affect the verdict, which uses only the clients' records", () => {
   const write = (value: number) => [{ type: 'write', key: 1, value }, { type: 'write_ok' }] as const;
   const read = (value: number) =>
     [

@@ -32,7 +32,7 @@ const lineOf = (name: string, broken: Broken): string => {
   return `${name}: ${counts.map(([property, count]) => `${property} ${count}`).join(', ') || 'nothing'}`;
 };
 
-/** Lines by their quirk's name. */
+/** Returns the lines of quirks.txt, by the name of the broken version. */
 function stored(): ReadonlyMap<string, string> {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
   return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line]));
@@ -50,7 +50,7 @@ test('each quirk breaks what it broke before', async () => {
   const known = stored();
   const lines = allBrokenVersions.map((brokenVersion) => {
     const line = known.get(brokenVersion.name);
-    // A quirk that so few seeds do not show can lose nothing here, and costs as much.
+    // A version that violated nothing in these seeds cannot lose a finding, so only the long run repeats it.
     if (!isLong && line === `${brokenVersion.name}: nothing`) return line;
     const broken = brokenBy(brokenVersion);
     return line !== undefined && isAlike(line, broken) ? line : lineOf(brokenVersion.name, broken);

@@ -1,3 +1,4 @@
+/** The checks of a single-decree acceptor that restarts with its disk, with lost data, or with a wiped disk. */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../src/checker/verdict.js';
 import {
@@ -17,8 +18,8 @@ import { verdictOf } from './verdict-of.js';
 const broken = (script: TraceScript): readonly PropertyName[] =>
   verdictOf(script.records).violations.map(({ property }) => property);
 
-describe('an acceptor that starts again', () => {
-  test('from a disk that holds its promise and its vote goes on', () => {
+describe('restarts of acceptors', () => {
+  test('an acceptor that recovers its promise and its vote is no violation', () => {
     const script = TraceScript.decided();
     script.exits(a2);
     script.restarts(a2, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
@@ -46,7 +47,7 @@ describe('an acceptor that starts again', () => {
     ]);
   });
 
-  test('a wiped acceptor that keeps silent is no violation', () => {
+  test('a wiped acceptor that does not answer is no violation', () => {
     const script = TraceScript.decided();
     script.exits(a2);
     script.restarts(a2, [], false);
@@ -67,7 +68,7 @@ describe('an acceptor that starts again', () => {
     ]);
   });
 
-  test('a wiped acceptor does not make up a quorum', () => {
+  test('the vote of a wiped acceptor does not count towards a quorum', () => {
     const script = TraceScript.decided();
     script.exits(a2);
     script.restarts(a2, [], false);

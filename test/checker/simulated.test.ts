@@ -36,11 +36,11 @@ function simulate(name: string, seed: number, make = createMachine): TraceRecord
   return records;
 }
 
-/** A kill took the client's report of its submission, another one the proposer's of the request. */
+/** This reason is expected if kills lost both the client's record of a submission and the proposer's record. */
 const isLostWithBoth = /^the recording does not show which client submitted /;
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {
-  test('hold in the order of time, in other orders, and with the tails lost that kills take along', () => {
+  test('have no violation in time order, when reordered, or when kills lose the last records', () => {
     for (let seed = 1; seed <= schedules; seed++) {
       const records = simulate(name, seed);
       const random = seededRandom(hashNumbers(seed, 1));
@@ -57,7 +57,7 @@ describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s'
     }
   });
 
-  test('with reports missing in the middle they are unknown, and never red', () => {
+  test('are unknown, never violated, if records are missing in the middle', () => {
     for (let seed = 1; seed <= schedules; seed++) {
       const random = seededRandom(hashNumbers(seed, 2));
       const records = simulate(name, seed);
@@ -68,7 +68,7 @@ describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s'
   });
 });
 
-/** A report is missing although a later one of the same process is there. */
+/** Returns whether a record is missing although a later record of the same process is present. */
 function hasHole(records: readonly TraceRecord[]): boolean {
   const next = new Map<string, number>();
   return records.some(({ node, incarnation, sequence }) => {
@@ -85,15 +85,15 @@ const changed =
   (change: (input: Input, effects: Effect[]) => Effect[]): Wrap =>
   (machine) => ({ step: (input) => change(input, machine.step(input)) });
 
-/** Wrong in the way that each name says; the property is one that must be found broken within the schedules. */
+/** Broken nodes. `rule` describes the bug, and some schedule must show a violation of `property`. */
 const brokenNodes: readonly { readonly rule: string; readonly property: PropertyName; readonly wrap: Wrap }[] = [
   {
-    rule: 'an acceptor forgets all when it restarts',
+    rule: 'an acceptor forgets everything when it restarts',
     property: 'safe-at',
     wrap: (machine) => ({ step: (input) => machine.step(input.type === 'boot' ? { ...input, recovered: [] } : input) }),
   },
   {
-    rule: 'an acceptor writes nothing down',
+    rule: 'an acceptor persists nothing',
     property: 'promise-monotone',
     wrap: changed((_, effects) => effects.filter(({ type }) => type !== 'persist')),
   },
@@ -112,7 +112,7 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
     }),
   },
   {
-    rule: 'a proposer overlooks what promises report',
+    rule: 'a proposer ignores the votes that promises report',
     property: 'safe-at',
     wrap: (machine) => ({
       step: (input) =>
@@ -124,7 +124,7 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
     }),
   },
   {
-    rule: 'a proposer and a learner hold one vote for a quorum',
+    rule: 'proposers and learners treat one vote as a quorum',
     property: 'learned-means-chosen',
     wrap: (machine, options) => {
       const { configuration, self } = options;

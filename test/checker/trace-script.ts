@@ -51,7 +51,7 @@ export const presetOf = (configuration: ClusterLayout, change: Partial<Preset> =
 });
 
 export const decree: Decree = decreeNumber(0);
-/** Written as it is printed: round, dot, node. */
+/** Parses a ballot in the form "round.node". */
 export function b(text: string): Ballot {
   const [round, node] = text.split('.').map(Number);
   return { round: round ?? 0, node: nodeId(node ?? 0) };
@@ -118,7 +118,7 @@ export class TraceScript {
     return this.supervisor({ kind: 'process', subject, subjectIncarnation: this.#incarnation(subject), event });
   }
 
-  /** The process is gone, as if killed by a user. */
+  /** Records that the process exited, by default because a user killed it. */
   exits(node: NodeId, change: Partial<ProcessEvent & { type: 'exited' }> = {}): this {
     return this.process(node, {
       type: 'exited',
@@ -139,12 +139,12 @@ export class TraceScript {
     return this.step(node, { type: 'boot', incarnation, canVote, session: 0, recovered }, [], null);
   }
 
-  /** By itself: a timer that matters to nobody. */
+  /** Adds a step with these effects. Its input is a timer that the checker ignores. */
   acts(node: NodeId, ...effects: Effect[]): StepRecord {
     return this.step(node, { type: 'timer', timer: { type: 'start-query', attempt: 0 } }, effects, null);
   }
 
-  /** Gets the first message of `sender` to it, of the given type if there are several. */
+  /** Adds a step in which `node` receives the first message that the step `sender` sent to it. */
   hears(node: NodeId, sender: StepRecord, ...effects: Effect[]): StepRecord {
     const { key, message } = messageTo(node, sender);
     return this.step(node, { type: 'message', from: sender.node, message }, effects, key);
@@ -174,12 +174,12 @@ export class TraceScript {
     return this.hears(node, asked, round, send(acceptors, prepare(ballot)));
   }
 
-  /** The acceptor promises honestly, if `report` is what it accepted. */
+  /** The acceptor persists and sends a promise. It is correct if `report` is the acceptor's last vote. */
   promises(acceptor: NodeId, prepared: StepRecord, ballot: string, report: Proposal | null): StepRecord {
     return this.hears(acceptor, prepared, writesPromise(ballot), send([prepared.node], promise(ballot, report)));
   }
 
-  /** Phase 2 of `ballot` begins at the receipt of `promised`. */
+  /** The proposer receives `promised` and begins phase 2 of `ballot`. */
   proposes(promised: StepRecord, ballot: string, value: string, adoptedFrom: string | null): StepRecord {
     return this.hears(
       b(ballot).node,
@@ -199,7 +199,7 @@ export class TraceScript {
     return this.hears(acceptor, proposed, writesAccepted(ballot, value), vote);
   }
 
-  /** Ballot 1.0 = x as it should go, until p0 and l5 and c6 know the decision. */
+  /** Returns a correct run in which x is chosen in ballot 1.0, and p0, l5 and c6 learn the decision. */
   static decided(): TraceScript {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');
@@ -214,7 +214,7 @@ export class TraceScript {
     return script;
   }
 
-  /** `node` gets all votes, and at the last one knows that the proposal is chosen. */
+  /** `node` receives all votes. At the last one it reports the proposal as chosen, and sends the decision to c6. */
   counts(
     node: NodeId,
     votes: readonly StepRecord[],

@@ -10,7 +10,7 @@ import { effect, type FactChange, held, sent, type StepChange, written } from '.
 import { slot } from './log/log-script.js';
 import { b } from './trace-script.js';
 
-/** Those in trouble are the first random schedules in which there is something to change. */
+/** A run "in trouble" is the first random schedule that contains a fact to which the change applies. */
 export type RunName = PlainRunName | 'decrees in trouble' | 'replicas in trouble' | 'groups in trouble';
 
 export type PlainRunName =
@@ -18,7 +18,7 @@ export type PlainRunName =
 
 export type Wrong<Change> = {
   readonly property: PropertyName;
-  /** As a clause. */
+  /** Describes the change, for the title of the test. */
   readonly rule: string;
   readonly run: RunName;
   readonly change: Change;
@@ -33,13 +33,13 @@ const wrong =
     change,
   });
 
-/** Of the replicas here. */
+/** The snapshot interval of the replicas in these tests. */
 export const snapshotEvery = 3;
 
 const [low, high] = [b('0.0'), b('99.1')];
 const other = formatCommand({ session: 1, sequence: 1, acknowledgedUpTo: 0, operation: 'put a 9' });
 const otherDigest = digestOfText(other);
-/** Slots that are not the last ones that a replica applied: who has not come that far yet is right. */
+/** Selects early slots. Omitting a replica's last slot is no violation, since the replica may just be behind. */
 const isEarly = (at: number): boolean => at < 3;
 const withOtherDisk = (configuration: MemberConfiguration): MemberConfiguration => ({
   ...configuration,
@@ -65,38 +65,38 @@ export const wrongDecrees: readonly Wrong<StepChange>[] = [
   ),
   decree(
     'promise-monotone',
-    'a promise is not written down',
+    'a promise is not persisted',
     written('promised', () => []),
   ),
   decree(
     'promise-monotone',
-    'a lower promise is written down behind another',
+    'a lower promise is persisted after a higher one',
     written('promised', (record) => [record, { ...record, ballot: low }]),
   ),
   decree(
     'accept-respects-promise',
-    'a vote is not written down',
+    'a vote is not persisted',
     written('accepted', () => []),
   ),
   decree(
     'accept-respects-promise',
-    'a vote is of a ballot below the promise',
+    'a vote has a ballot below the promise',
     written('accepted', (record) => [{ ...record, proposal: { ...record.proposal, ballot: low } }]),
   ),
   decree(
     'one-value-per-ballot',
-    'acceptors are asked for another value',
+    'an accept message carries a different value',
     sent('accept', (message) => ({ ...message, proposal: { ...message.proposal, value: 'another' } })),
   ),
   decree(
     'safe-at',
-    'a promise hides what was accepted',
+    'a promise omits a vote',
     sent('promise', (message) => (message.accepted === null ? null : { ...message, accepted: null })),
     'decrees in trouble',
   ),
   decree(
     'safe-at',
-    'a promise reports what was never accepted',
+    'a promise reports a vote that was never cast',
     sent('promise', (message) =>
       message.accepted === null ? { ...message, accepted: { ballot: low, value: 'another' } } : null,
     ),
@@ -113,7 +113,7 @@ export const wrongDecrees: readonly Wrong<StepChange>[] = [
   ),
 ];
 
-/** What any log tells, whoever keeps it. */
+/** Changes that apply to both replicated logs and atomic broadcasts. */
 const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[] => {
   const log = wrong<StepChange>(run);
   return [
@@ -124,7 +124,7 @@ const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[
     ),
     log(
       'total-order',
-      'a slot is left out',
+      'a slot is skipped',
       effect('applied', (fact) => (isEarly(fact.decree) ? [] : null)),
     ),
     log(
@@ -134,37 +134,37 @@ const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[
     ),
     log(
       'applied-is-prefix',
-      'the history is another',
+      'the history hash is different',
       effect('applied', (fact) => [{ ...fact, history: fact.history ^ 1 }]),
     ),
     log(
       'membership',
-      'a seat is known with another disk',
+      'a member is listed with a different disk',
       effect('configured', (fact) => [{ ...fact, configuration: withOtherDisk(fact.configuration) }]),
     ),
     log(
       'promise-monotone',
-      'a promise is not written down',
+      'a promise is not persisted',
       written('log-promised', () => []),
     ),
     log(
       'promise-monotone',
-      'a lower promise is written down behind another',
+      'a lower promise is persisted after a higher one',
       written('log-promised', (record) => [record, { ...record, ballot: low }]),
     ),
     log(
       'promise-monotone',
-      'a disk holds no record of its promise any more, though its votes tell the same',
+      'a disk lost its promise, although its votes have the same ballot',
       held('log-promised', () => []),
     ),
     log(
       'accept-respects-promise',
-      'votes are not written down',
+      'votes are not persisted',
       written('log-accepted', () => []),
     ),
     log(
       'accept-respects-promise',
-      'votes are of a ballot below the promise',
+      'votes have a ballot below the promise',
       written('log-accepted', (record) => [{ ...record, ballot: low }]),
     ),
     log(
@@ -174,14 +174,14 @@ const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[
     ),
     log(
       'one-value-per-ballot',
-      'acceptors are asked for another value',
+      'an accept message carries a different value',
       sent('slot-accept', (message) => ({ ...message, values: message.values.map(() => other) })),
     ),
     log(
       'safe-at',
-      'a promise hides votes',
+      'a promise omits votes',
       sent('slot-promise', (message) => {
-        // What it accepted in this very ballot its leader knows.
+        // The leader already knows the votes of its own ballot, so omitting only those is no violation.
         const isNews = message.pvalues.some(({ proposal }) => compareBallots(proposal.ballot, message.ballot) !== 0);
         return isNews ? { ...message, pvalues: [] } : null;
       }),
@@ -189,12 +189,12 @@ const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[
     ),
     log(
       'safe-at',
-      'a promise says that slots are forgotten that are not',
+      'a promise reports slots as compacted that are not',
       sent('slot-promise', (message) => ({ ...message, compactedBelow: slot(message.compactedBelow + 50) })),
     ),
     log(
       'safe-at',
-      'a promise reports what was never accepted',
+      'a promise reports a vote that was never cast',
       sent('slot-promise', (message) => ({
         ...message,
         pvalues: [{ slot: slot(1), proposal: { ballot: low, value: other } }],
@@ -202,12 +202,12 @@ const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[
     ),
     log(
       'validity',
-      'a client asked for something else',
+      'the client invoked a different command',
       effect('invoke', (fact) => (isCommand(fact) ? [{ ...fact, operation: 'put a 9' }] : null)),
     ),
     log(
       'acknowledged-not-lost',
-      'a client is answered what no slot holds',
+      'a client gets an answer to a command that is in no slot',
       effect('respond', (fact) => {
         const asked: Effect = { type: 'invoke', session: fact.session, sequence: 900, operation: 'put a 9' };
         return [fact, asked, { ...fact, sequence: 900 }];
@@ -224,7 +224,7 @@ export const wrongLogs: readonly Wrong<StepChange>[] = [
   ...wrongSlots('replicas', 'replicas in trouble'),
   log(
     'votes-kept',
-    'a checkpoint leaves votes out',
+    'a checkpoint omits votes',
     written('checkpoint', (record) => {
       const records = record.records.filter(({ type }) => type !== 'log-accepted' && type !== 'log-snapshot');
       return records.length < record.records.length ? [{ ...record, records }] : null;
@@ -232,40 +232,40 @@ export const wrongLogs: readonly Wrong<StepChange>[] = [
   ),
   log(
     'votes-kept',
-    'a disk holds a vote no more that no snapshot holds',
+    'a disk lost a vote that no snapshot covers',
     held('log-accepted', ({ first }) => (first < snapshotEvery ? null : [])),
   ),
   log(
     'membership',
-    'a disk holds no configuration any more',
+    'a disk lost its configuration',
     held('log-members', () => []),
     'replicas in trouble',
   ),
   log(
     'learned-means-chosen',
-    'a vote that is needed is not told',
+    'a vote that the quorum needs is not reported',
     written('log-accepted', () => []),
     'each vote is needed',
   ),
   log(
     'snapshot-keeps-slots',
-    'a snapshot is of another state',
+    'a snapshot has a different state',
     effect('snapshot', (fact) => [{ ...fact, digest: fact.digest ^ 1 }]),
   ),
   log(
     'snapshot-keeps-slots',
-    'a snapshot is of another history',
+    'a snapshot has a different history hash',
     effect('snapshot', (fact) => [{ ...fact, history: fact.history ^ 1 }]),
   ),
   log(
     'snapshot-keeps-slots',
-    'slots are forgotten that no snapshot holds',
+    'slots that no snapshot covers are compacted',
     effect('compacted', (fact) => [{ ...fact, decree: slot(fact.decree + 50) }]),
     'replicas in trouble',
   ),
   log(
     'snapshot-keeps-slots',
-    'a disk holds a snapshot of another state',
+    'the snapshot on a disk has a different state',
     held('log-snapshot', (record) => [{ ...record, digest: record.digest ^ 1 }]),
   ),
   log(
@@ -288,17 +288,17 @@ export const wrongGroups: readonly Wrong<StepChange>[] = [
   ...wrongSlots('groups', 'groups in trouble'),
   group(
     'votes-kept',
-    'a disk holds no votes any more',
+    'a disk lost its votes',
     held('log-accepted', () => []),
   ),
   group(
     'membership',
-    'a disk does not say any more which configuration is in force',
+    'a disk lost the record of the active configuration',
     held('log-members', ({ configurations }) => (configurations.length > 1 ? [] : null)),
   ),
   group(
     'learned-means-chosen',
-    'a vote that is needed is not told',
+    'a vote that the quorum needs is not reported',
     written('log-accepted', () => []),
     'two acceptors',
   ),
@@ -309,17 +309,17 @@ export const wrongGroups: readonly Wrong<StepChange>[] = [
   ),
   group(
     'same-order',
-    'a learner prints two lines in the other order',
+    'a learner prints lines in reverse order',
     printed((lines) => lines.toReversed()),
   ),
   group(
     'only-proposed',
-    'a learner prints what nobody submitted',
+    'a learner prints a value that no client submitted',
     printed((lines) => [...lines.slice(1), 'nobody']),
   ),
   group(
     'all-learned',
-    'a learner leaves a line out',
+    'a learner skips a line',
     printed((lines) => lines.slice(0, -1)),
   ),
 ];
@@ -332,7 +332,7 @@ const ofType =
   (fact, record) =>
     fact.type === type ? change(fact as ProtocolEvent & { type: Type }, record) : null;
 
-/** Votes that a disk held are told with its start; whether they are kept is not judged at this level. */
+/** A start record repeats the votes on the disk. This trace level does not check whether they were kept. */
 const isStart = ({ facts }: ProtocolEventsRecord): boolean => facts.some(({ type }) => type === 'booted');
 
 const wrongSlotFacts = (run: RunName, needsVotes: RunName): readonly Wrong<FactChange>[] => {
@@ -345,7 +345,7 @@ const wrongSlotFacts = (run: RunName, needsVotes: RunName): readonly Wrong<FactC
     ),
     facts(
       'total-order',
-      'a slot is left out',
+      'a slot is skipped',
       ofType('applied', (fact) => (isEarly(fact.slot) ? [] : null)),
     ),
     facts(
@@ -355,27 +355,27 @@ const wrongSlotFacts = (run: RunName, needsVotes: RunName): readonly Wrong<FactC
     ),
     facts(
       'applied-is-prefix',
-      'the history is another',
+      'the history hash is different',
       ofType('applied', (fact) => [{ ...fact, history: fact.history ^ 1 }]),
     ),
     facts(
       'membership',
-      'a seat is known with another disk',
+      'a member is listed with a different disk',
       ofType('configured', (fact) => [{ ...fact, configuration: withOtherDisk(fact.configuration) }]),
     ),
     facts(
       'promise-monotone',
-      'a lower promise follows',
+      'a lower promise follows a higher one',
       ofType('promised', (fact) => [fact, { ...fact, ballot: low }]),
     ),
     facts(
       'promise-monotone',
-      'a disk holds no promise any more',
+      'a disk lost its promise',
       ofType('booted', (fact) => (fact.promised === null ? null : [{ ...fact, promised: null }])),
     ),
     facts(
       'accept-respects-promise',
-      'votes are of a ballot below the promise',
+      'votes have a ballot below the promise',
       ofType('accepted', (fact, record) => (isStart(record) ? null : [{ ...fact, ballot: low }])),
     ),
     facts(
@@ -385,17 +385,17 @@ const wrongSlotFacts = (run: RunName, needsVotes: RunName): readonly Wrong<FactC
     ),
     facts(
       'safe-at',
-      'a leader counted nobody',
+      'a leader counted no promises',
       ofType('adopted', (fact) => [{ ...fact, promises: [] }]),
     ),
     facts(
       'safe-at',
-      'a leader was promised later slots',
+      "a leader's promises cover only later slots",
       ofType('adopted', (fact) => (fact.from === 0 ? [{ ...fact, from: slot(fact.from + 3) }] : null)),
     ),
     facts(
       'learned-means-chosen',
-      'a vote that is needed is not told',
+      'a vote that the quorum needs is not reported',
       ofType('accepted', () => []),
       needsVotes,
     ),
@@ -413,12 +413,12 @@ export const wrongLogFacts: readonly Wrong<FactChange>[] = [
   ),
   facts(
     'snapshot-keeps-slots',
-    'a snapshot is of another state',
+    'a snapshot has a different state',
     ofType('snapshot', (fact) => [{ ...fact, digest: fact.digest ^ 1 }]),
   ),
   facts(
     'snapshot-keeps-slots',
-    'a snapshot is of another history',
+    'a snapshot has a different history hash',
     ofType('snapshot', (fact) => [{ ...fact, history: fact.history ^ 1 }]),
   ),
 ];

@@ -1,3 +1,4 @@
+/** `paxos-tui attach --config`: dashboards attach to replicas and clients that were started by hand. */
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -46,7 +47,7 @@ const ofApp = ['--config', 'config.txt', '--app', 'kv'];
 const replica = (id: number): Program => begun(start(['replica', '--id', `${id}`, ...ofApp], { cwd: folder }));
 const attach = (...words: string[]): Program => begun(start(['attach', ...ofApp, ...words], { cwd: folder }));
 
-/** Each is asked when the one before is answered. */
+/** Runs a client that sends each operation after the previous one was answered. */
 async function asked(...operations: readonly string[]): Promise<void> {
   const words = ['client', ...ofApp].join(' ');
   const lines = operations.map((operation) => `'${operation}'`).join(' ');
@@ -68,14 +69,14 @@ const recordsOf = (watcher: Program): readonly TraceRecord[] =>
     .slice(0, -1)
     .map((line) => toCurrentRecord(JSON.parse(line)));
 
-/** The line of a process event as it stands in the trace. */
+/** Matches the line of a process event in the trace, which uses the released names of events. */
 const eventOf = (node: number, incarnation: number, event: 'found' | 'unheard', rest = ''): RegExp =>
   new RegExp(`"subject":${node},"subjectIncarnation":${incarnation},"event":\\{"type":"${event}"${rest}`);
 
 const allFound = (watcher: Program): Promise<unknown> =>
   Promise.all([0, 1, 2].map((node) => watcher.waitFor(eventOf(node, 1, 'found'))));
 
-/** What each node held when it was found: the slot that its state is of. */
+/** Returns the slot of the snapshot that each node reported when it connected. */
 const slotsHeld = (records: readonly TraceRecord[]): ReadonlyMap<number, number> =>
   new Map(
     records.flatMap((record) => {
@@ -92,7 +93,7 @@ function verdictOf(records: readonly TraceRecord[]) {
 }
 
 describe('replicas and a client that were started by hand', () => {
-  test('are seen with all that they hold, leave and come back, and outlive a hub that is killed', async () => {
+  test('report their state, can leave and reconnect, and keep running when the dashboard is killed', async () => {
     const replicas = await threeReplicas();
     await asked('put A 1', 'put B 2');
     const watcher = attach('--json');
@@ -100,7 +101,7 @@ describe('replicas and a client that were started by hand', () => {
     await Promise.all([0, 1, 2].map((node) => watcher.waitFor(new RegExp(`"node":${node},.*"type":"log-snapshot"`))));
     expect(slotsHeld(recordsOf(watcher))).toEqual(new Map([0, 1, 2].map((node) => [node, 3])));
 
-    // What was put before is read now, and no violation.
+    // Reading a value that was written before the dashboard attached is no violation.
     await asked('get B', 'put A 3', 'get A');
     await watcher.waitFor(/"type":"respond",.*"result":"3"/);
     await watcher.waitFor(/"event":\{"type":"unheard","how":"left"\}/);
@@ -135,7 +136,7 @@ describe('replicas and a client that were started by hand', () => {
     await asked('get D');
   });
 
-  test('that start under a hub tell all, so that the verdict can be given', async () => {
+  test('report everything if they start after the dashboard, so the verdict is that safety holds', async () => {
     const watcher = attach('--json');
     await watcher.waitFor(/"kind":"run"/);
     await threeReplicas();
@@ -147,7 +148,7 @@ describe('replicas and a client that were started by hand', () => {
   });
 });
 
-test('who comes second watches through the first, and ends with it', async () => {
+test('a second dashboard receives the records from the first one, and exits with it', async () => {
   await threeReplicas();
   const first = attach('--json');
   await allFound(first);
@@ -170,7 +171,7 @@ test('who comes second watches through the first, and ends with it', async () =>
   expect(hubFiles()).toEqual([]);
 });
 
-test('who asks or watches need not say what the replicas on this host keep', async () => {
+test('client and attach need no --app if the replicas run on this host', async () => {
   const [one] = await threeReplicas();
   const client = begun(
     start([], {
@@ -188,8 +189,8 @@ test('who asks or watches need not say what the replicas on this host keep', asy
   expect(notes()).toBe(2);
 });
 
-describe('what others could have read or made is not trusted', () => {
-  test('a file that is open to others is left aside by nodes', async () => {
+describe('discovery files that other users could have read or created are not trusted', () => {
+  test('nodes ignore a discovery file that other users can read', async () => {
     const watcher = attach('--json');
     await watcher.waitFor(/"kind":"run"/);
     const [file = ''] = readdirSync(meetings);
@@ -203,7 +204,7 @@ describe('what others could have read or made is not trusted', () => {
     expect(watcher.stdout()).not.toMatch(/"found"/);
   });
 
-  test('a link in the place of the folder ends attach', async () => {
+  test('attach fails if the discovery folder is a symbolic link', async () => {
     mkdirSync(path.dirname(meetings));
     symlinkSync(folder, meetings);
     const watcher = attach('--json');
@@ -215,18 +216,18 @@ describe('what others could have read or made is not trusted', () => {
   });
 });
 
-test('without a cluster that runs it says how to start one', async () => {
+test('attach says how to start a cluster if none is running', async () => {
   const sentence = 'you have no running cluster; start one with "paxos-tui PRESET"';
   expect(await run('attach')).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
 });
 
-describe('what a key cannot be had for is said in one sentence', () => {
+describe('attach --key fails with one sentence', () => {
   const file = (name: string, text: string): string => {
     writeFileSync(path.join(folder, name), text, { mode: 0o600 });
     return path.join(folder, name);
   };
 
-  test('a port that is in use, and nothing is left behind', async () => {
+  test('if its port is in use, and leaves no discovery file', async () => {
     const hosts = file('hosts.txt', [2, 3, 4].map((host) => `127.0.0.${host} 10000\n`).join(''));
     const key = file('cluster.key', `${'5a'.repeat(32)}\n`);
     const taken = createServer().listen(0, '0.0.0.0');
@@ -243,7 +244,7 @@ describe('what a key cannot be had for is said in one sentence', () => {
     expect(readdirSync(meetings)).toEqual([]);
   });
 
-  test('a multicast configuration, whose nodes have none', async () => {
+  test('for a multicast configuration, whose nodes use no key', async () => {
     const groups = ['clients', 'proposers', 'acceptors', 'learners'];
     const conf = file('paxos.conf', groups.map((name, index) => `${name} 239.0.0.1 ${5_000 + index}\n`).join(''));
     const { code, stderr } = await run('attach', '--config', conf, '--key', 'cluster.key', '--headless');

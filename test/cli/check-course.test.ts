@@ -26,7 +26,7 @@ const check = async (...words: readonly string[]) => {
   return { code, stdout: stdout.replaceAll(`${folder}/`, ''), stderr: stderr.replaceAll(`${folder}/`, '') };
 };
 
-test('files of a sound run pass by name, and all is said in one screen', async () => {
+test('the files of a correct run pass, and the report lists each check', async () => {
   expect(await check('--course', learn1, learn2, '--proposed', prop1, prop2)).toEqual({
     code: 0,
     stderr: '',
@@ -43,7 +43,7 @@ every check is OK
   });
 });
 
-test('a swap is named with its line and both values, and ends with 1', async () => {
+test('swapped lines are reported with their numbers and values, and the exit code is 1', async () => {
   const { code, stdout } = await check('--course', learn1, swapped, '--proposed', prop1, prop2);
   expect(code).toBe(1);
   expect(stdout).toMatch(/^check 1 {2}same-order +Failed +learn1 and swapped are not the same$/m);
@@ -51,7 +51,7 @@ test('a swap is named with its line and both values, and ends with 1', async () 
   expect(stdout).toMatch(/\n\n1 check failed: same-order\n$/);
 });
 
-test('values that differ only by how they were written are told why', async () => {
+test('if files differ only in their line endings, the report names that as the likely cause', async () => {
   const windows = write('windows', '7\r\n5\r\n7\r\n');
   const { code, stdout } = await check('--course', learn1, windows, '--proposed', prop1, prop2);
   expect(code).toBe(1);
@@ -72,7 +72,7 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   expect(something.code).toBe(1);
 });
 
-test('--json tells the same as data', async () => {
+test('--json prints the report as JSON', async () => {
   const { code, stdout } = await check('--course', learn1, swapped, '--proposed', prop1, prop2, '--json');
   expect(code).toBe(1);
   const report = JSON.parse(stdout);
@@ -82,7 +82,7 @@ test('--json tells the same as data', async () => {
   expect(report.checks[0].findings[0]).toMatchObject({ file: 'swapped', line: 1, value: '"5"' });
 });
 
-test('ten megabytes of bytes that are no text are judged to the last one', async () => {
+test('ten megabytes of binary data are checked to the end', async () => {
   const noise = new Uint8Array(10_000_000).map((_, index) => (index * index * 31 + index * 7) % 251);
   noise[noise.length - 1] = 10;
   const [one, other] = [write('noise', noise), write('noise2', noise)];
@@ -93,7 +93,7 @@ test('ten megabytes of bytes that are no text are judged to the last one', async
   expect(spoilt.stdout).toMatch(/^check 2 {2}only-proposed +Failed {5}1 learned line was never proposed$/m);
 });
 
-describe('in one sentence it refuses', () => {
+describe('check refuses with one sentence', () => {
   test.each([
     [[], 'nothing to check: give a recording, or use --course and --proposed'],
     [

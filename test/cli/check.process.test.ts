@@ -23,7 +23,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const propertyCount = 10;
 
-/** A learner that takes the first vote for the whole quorum. */
+/** A broken learner that treats the first vote as a quorum. */
 function learnsFromOneVote(options: MachineOptions): Machine {
   const machine = createMachine(options);
   return {
@@ -41,7 +41,7 @@ function learnsFromOneVote(options: MachineOptions): Machine {
 async function record(name: string, machine: typeof createMachine, keep: (record: TraceRecord) => boolean) {
   const lines: string[] = [];
   const run3 = await presetNamed('run3');
-  // One vote is early: whoever takes it for a quorum learns what is not chosen yet.
+  // One vote arrives early, so a learner that treats it as a quorum learns a value that is not chosen yet.
   const late = run3.configuration.acceptors.slice(1);
   const rules = late.map((to) => ({ ...noFault, to, types: ['accept'] as const, delayMinMs: 50, delayMaxMs: 50 }));
   const preset = { ...run3, rules };
@@ -60,7 +60,7 @@ const cut = await record('cut.ndjson', createMachine, ({ kind }) => kind !== 'en
 const gappy = await record('gappy.ndjson', createMachine, ({ node, sequence }) => node === null || sequence !== 4);
 
 describe('a recording', () => {
-  test('with more violations than are kept leaves no other property in doubt', () => {
+  test('with more violations than are kept still shows that the other properties hold', () => {
     const script = new TraceScript();
     for (let round = 60; round > 0; round--) script.acts(a4, writesPromise(`${round}.0`));
     const verdict = verdictOf(script.records);
@@ -71,7 +71,7 @@ describe('a recording', () => {
     expect(new Set(states.values())).toEqual(new Set(['holds']));
   });
 
-  test('in which all holds has a sentence for each property and exit code 0', async () => {
+  test('without violations gets a sentence for each property, and exit code 0', async () => {
     const { code, stdout, stderr } = await runHere('check', whole);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided, by decree: 0 = \d+\n\n/);
@@ -80,7 +80,7 @@ describe('a recording', () => {
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 
-  test('with a violation shows it with its evidence and ends with 1', async () => {
+  test('with a violation is reported with the evidence, and exit code 1', async () => {
     const { code, stdout } = await runHere('check', wrong);
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
@@ -89,20 +89,20 @@ describe('a recording', () => {
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
-  test('with a gap holds nothing for certain and ends with 4', async () => {
+  test('with a gap makes all properties unknown, with exit code 4', async () => {
     const { code, stdout } = await runHere('check', gappy);
     expect(code).toBe(4);
     expect(stdout.match(/^unknown {3}/gm)).toHaveLength(propertyCount);
     expect(stdout).toMatch(/^unknown: report 4 of .* is missing$/m);
   });
 
-  test('that is cut short is judged as far as it goes, and said to be', async () => {
+  test('that is truncated is checked up to its end, and reported as cut short', async () => {
     const { code, stdout } = await runHere('check', cut);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^.*records of 9 nodes, cut short$/m);
   });
 
-  test('as JSON is one object', async () => {
+  test('is reported as one object with --json', async () => {
     const { code, stdout } = await runHere('check', wrong, '--json');
     expect(code).toBe(1);
     const report = JSON.parse(stdout) as { state: string; properties: { property: string; state: string }[] };
@@ -112,7 +112,7 @@ describe('a recording', () => {
     expect(report.properties).toHaveLength(propertyCount);
   });
 
-  test('of hosted programs as JSON says what the run cost', async () => {
+  test('of hosted programs is reported with its message count and latency with --json', async () => {
     const file = path.join(folder, 'hosted.ndjson');
     const records = traceOf('echo', [
       [
@@ -125,7 +125,7 @@ describe('a recording', () => {
     expect(JSON.parse(stdout)).toMatchObject({ cost: { messagesPerRequest: 0, answers: { medianMs: 1 } } });
   });
 
-  test('for JUnit has a test case a property: a failure if it is violated, an error if it is unknown', async () => {
+  test('gets one JUnit test case per property: a failure if it is violated, an error if it is unknown', async () => {
     expect((await runHere('check', whole, '--junit')).stdout).toContain(
       `tests="${propertyCount}" failures="0" errors="0">`,
     );
@@ -139,7 +139,7 @@ describe('a recording', () => {
 
 describe('a recording with one harmless fact changed', () => {
   const file = path.join(folder, 'changed.ndjson');
-  /** Some timer is set a little later; `named`: the recording says which core wrote it. */
+  /** Increases the delay of one timer. If `named`, the recording keeps the id of the code that wrote it. */
   async function change(named: boolean): Promise<void> {
     await run('sim', 'run3', '--seed', '2', '--record', file);
     const records = readFileSync(file, 'utf8').trimEnd().split('\n');
@@ -149,7 +149,7 @@ describe('a recording with one harmless fact changed', () => {
     writeFileSync(file, lines.join('\n'));
   }
 
-  test('is not what its core does: it ends with 5, and is no passed test', async () => {
+  test('fails the replay with exit code 5 and a JUnit error, if this version wrote it', async () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
@@ -160,7 +160,7 @@ describe('a recording with one harmless fact changed', () => {
     expect(junit.stdout).toContain(`tests="${propertyCount + 1}" failures="0" errors="1"`);
   });
 
-  test('proves nothing where another core may have written it', async () => {
+  test('passes if another version may have written it', async () => {
     await change(false);
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);

@@ -48,9 +48,9 @@ type Client = {
   readonly stderr: () => string;
   readonly code: Promise<number | null>;
   ask(...lines: string[]): void;
-  /** Nothing more is asked. */
+  /** Closes the client's standard input. */
   end(): void;
-  /** Settles when so many lines were printed. */
+  /** Resolves when the client has printed this many lines. */
   printed(lines: number): Promise<void>;
 };
 
@@ -85,7 +85,7 @@ function client(...words: string[]): Client {
   };
 }
 
-test('lines of a pipe are executed in turn, and their results printed', async () => {
+test('a client executes piped lines in order, and prints their results', async () => {
   for (const id of [0, 1, 2]) replica(id, '--app', 'kv');
   const asked = client('--app', 'kv');
   asked.ask('put a 1', 'get a', '', 'append a 2', 'cas a 12 "x y"', 'get a', 'nonsense');
@@ -102,10 +102,10 @@ test('lines of a pipe are executed in turn, and their results printed', async ()
   ]);
 });
 
-/** As they were typed for the message log: -1 says that there is none. */
+/** Flags of the older message log program, in which -1 means "none". */
 const flagsOfOld = ['--msg_loss', '-1', '--skip_slot', '-1'];
 
-test('a client goes on while the leader is killed, and says what was typed', async () => {
+test('a chat client continues after the leader is killed, and the history has its lines as typed', async () => {
   const replicas = [0, 1, 2].map((id) => replica(id, ...flagsOfOld));
   const asked = client('--client_id', '3', '--ip', 'localhost', '--port', '0', ...flagsOfOld);
   asked.ask('say cheese!', 'members of\tmy club: 3');
@@ -122,7 +122,7 @@ test('a client goes on while the leader is killed, and says what was typed', asy
   );
 });
 
-test('without an answer in time the code is 1, with a sentence', async () => {
+test('a client that gets no answer in time exits with code 1 and explains why', async () => {
   const asked = client('--app', 'kv', '--timeout', '0.5');
   asked.ask('get a');
   expect(await asked.code).toBe(1);
@@ -132,7 +132,7 @@ test('without an answer in time the code is 1, with a sentence', async () => {
   expect(asked.stdout()).toBe('');
 });
 
-test('a line without an end is refused as soon as it is too long', async () => {
+test('a client refuses a line that is too long', async () => {
   const asked = client();
   asked.ask('get a'.repeat(20_000));
   expect(await asked.code).toBe(2);
@@ -140,7 +140,7 @@ test('a line without an end is refused as soon as it is too long', async () => {
   expect(asked.stderr()).toBe(`paxos-tui: ${sentence}\n`);
 });
 
-test('SHUTDOWN ends a chat, as in the message log that people come from', async () => {
+test('SHUTDOWN ends a chat client, as in the older message log program', async () => {
   const asked = client();
   asked.ask('SHUTDOWN');
   expect(await asked.code).toBe(0);

@@ -35,7 +35,7 @@ test('the first start writes the cache, and the second one reads it and leaves i
   expect(keptAtMs()).toEqual(before);
 });
 
-test('a cache that V8 refuses is written anew', () => {
+test('a cache that V8 rejects is rewritten', () => {
   const presets = run();
   const sizes = () => readdirSync(caches).map((name) => statSync(path.join(caches, name)).size);
   const whole = sizes();
@@ -44,7 +44,7 @@ test('a cache that V8 refuses is written anew', () => {
   expect(Math.min(...sizes())).toBeGreaterThan(Math.min(...whole) / 2);
 });
 
-test('a long run that needs much more than the cache holds writes it anew, and a short one does not', () => {
+test('a long run that needs much more code than the cache has rewrites it, and a short run does not', () => {
   run();
   const before = keptAtMs();
   const env = { ...process.env, XDG_CACHE_HOME: path.dirname(caches) };
@@ -69,16 +69,19 @@ test('a headless run gets a cache of its own, whichever command came first', () 
   expect(readdirSync(caches).filter((name) => name.startsWith('program-'))).toHaveLength(2);
 });
 
-test('a folder that others can write to is left alone', () => {
+test('a cache folder that other users can write to is not used', () => {
   mkdirSync(caches, { recursive: true });
   chmodSync(caches, 0o777);
   expect(run()).toMatch(/^run /);
   expect(readdirSync(caches)).toEqual([]);
 });
 
-test.each(['/dev/null', '/proc/nowhere'])('a cache folder that cannot be made (%s) costs nothing', (folder) => {
-  expect(run(folder)).toMatch(/^run /);
-});
+test.each(['/dev/null', '/proc/nowhere'])(
+  'the program still works if the cache folder cannot be created (%s)',
+  (folder) => {
+    expect(run(folder)).toMatch(/^run /);
+  },
+);
 
 test('without XDG_CACHE_HOME the cache is in the home folder', () => {
   run('');
@@ -99,7 +102,7 @@ test('old files are removed, the oldest first', () => {
   expect(left).not.toContain('day 1');
 });
 
-test('what the build takes for one column each without looking it up is one column each', () => {
+test('the characters that the build assumes to be one column wide are one column wide', () => {
   const points = [0xb7, 0x2013, 0x2026, 0x203a, 0x2715, 0xe000, ...range(0x2190, 0x21ff), ...range(0x2500, 0x25fc)];
   expect(points.filter((point) => stringWidth(String.fromCodePoint(point)) !== 1)).toEqual([]);
   expect(stringWidth('\u25fd')).toBe(2);

@@ -179,7 +179,7 @@ test.each<readonly [words: string, part: string]>([
   expect(code).toBe(2);
 });
 
-test('a broken file is refused with its line', async () => {
+test('an invalid preset file is refused with the line numbers of its mistakes', async () => {
   const file = path.join(folder, 'mine.yaml');
   writeFileSync(file, 'title: x\nteaches: y\nnodes: { proposers: 1, acceptors: none, learners: 1 }\n');
   const { code, stderr } = await runHere(file, '--headless');
@@ -191,7 +191,7 @@ test('a broken file is refused with its line', async () => {
   expect(stderr).toBe(mistakes.map((mistake) => `paxos-tui: ${file}:${mistake}\n`).join(''));
 });
 
-test('presets has one line each', async () => {
+test('presets prints one line per preset', async () => {
   const { code, stdout } = await runHere('presets');
   expect(code).toBe(0);
   const names = stdout
@@ -201,7 +201,7 @@ test('presets has one line each', async () => {
   expect(names.slice(0, 7)).toEqual(['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1', 'replicas']);
 });
 
-test('presets --json has one object each', async () => {
+test('presets --json prints one object per preset', async () => {
   const { stdout } = await runHere('presets', '--json');
   const presets = stdout
     .trimEnd()
@@ -216,7 +216,7 @@ test('presets --json has one object each', async () => {
   expect(presets.length).toBeGreaterThan(20);
 });
 
-test('--help of each command tells its exit codes in 80 columns; no option shows an empty default', async () => {
+test('--help of each command lists its exit codes within 80 columns; no option shows an empty default', async () => {
   expect((await runHere('--help')).stdout).not.toContain('[]');
   const commands = [
     'sim',
@@ -238,7 +238,7 @@ test('--help of each command tells its exit codes in 80 columns; no option shows
   }
 });
 
-test('--version is that of the package, --help names every command', async () => {
+test('--version prints a version number, and --help names the main commands and options', async () => {
   expect(await runHere('--version')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
   const { code, stdout } = await runHere('--help');
   expect(code).toBe(0);

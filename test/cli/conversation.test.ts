@@ -46,7 +46,7 @@ function listen() {
   };
 }
 
-test('an answer has its request, its replica and its time; reads leave no session', async () => {
+test('an answer is reported with its request, replica and latency; reads do not open a session', async () => {
   const { told, conversation, step, pass } = listen();
   step(propose, invoke(1, 'get a'));
   pass(3);
@@ -65,7 +65,7 @@ test('an answer has its request, its replica and its time; reads leave no sessio
   expect(conversation.hasSession).toBe(false);
 });
 
-test("the program's own requests are told apart, and nobody waits for them", () => {
+test('background requests are reported separately, and do not count as waiting', () => {
   const { told, conversation, step } = listen();
   step(propose, invoke(1, 'own'), invoke(2, 'put a 1'));
   step(answer, respond(2, 'ok'));
@@ -76,7 +76,7 @@ test("the program's own requests are told apart, and nobody waits for them", () 
   expect(told).toEqual(['1 put a 1 = ok from 2 in 0', 'own = 7']);
 });
 
-test('a silent replica is named once until somebody answers', () => {
+test('a failover from a replica is reported only once until the next answer', () => {
   const { told, step } = listen();
   step(propose, invoke(1, 'put a 1'), invoke(2, 'put a 2'));
   const silence: Input = { type: 'timer', timer: { type: 'operation-retry', attempt: 1 } };
@@ -88,7 +88,7 @@ test('a silent replica is named once until somebody answers', () => {
   expect(told).toEqual(['from 0 to 1', 'from 1 to 0', '1 put a 1 = ok from 2 in 0', 'from 0 to 1']);
 });
 
-test('refused wishes are told, refused messages are not; strange datagrams once for each reason', () => {
+test('refused requests are reported, ignored messages are not, and refused datagrams only once per reason', () => {
   const { told, step, hear } = listen();
   step(propose, { type: 'ignored', from: nodeId(9), reason: 'too long' });
   step(answer, { type: 'ignored', from, reason: 'garbage' });
@@ -105,7 +105,7 @@ test('refused wishes are told, refused messages are not; strange datagrams once 
   expect(told).toEqual(['too long', 'other cluster 127.0.0.1:1']);
 });
 
-test('of a load that somebody else asked for nothing is told, but what is asked here is', () => {
+test("operations of a generated load are not reported, but the user's requests are", () => {
   const { told, conversation, step } = listen();
   const workload = { type: 'load', operations: null, outstanding: 1, bytes: 8, readsPercent: 0 } as const;
   step({ type: 'load', workload }, invoke(1, 'put k1 x'));

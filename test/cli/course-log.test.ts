@@ -12,7 +12,7 @@ const acceptor = nodeInGroup('acceptors', 1);
 const prepare: Message = { type: 'slot-prepare', ballot, from: 0 as never };
 const rejection: Message = { type: 'slot-rejected', ballot, promised: ballot, slot: 0 as never };
 
-/** A proposer that asks once a second; `answeredAtS` is when it gets its only answer. */
+/** Returns the warnings of a proposer that sends a prepare every second, and gets one answer at `answeredAtS`. */
 async function warningsOf(seconds: number, answeredAtS: number | null): Promise<readonly string[]> {
   const told: string[] = [];
   const runRecord = { kind: 'end', node: null, incarnation: 1, sequence: 0, atMs: 0, reason: '' } as const;
@@ -29,13 +29,13 @@ async function warningsOf(seconds: number, answeredAtS: number | null): Promise<
   return told;
 }
 
-test('a proposer whom no acceptor answers says so, once', async () => {
+test('a proposer warns once if no acceptor answers', async () => {
   expect(await warningsOf(60, null)).toEqual([
     'no acceptor answers the prepare; check that enough of them are running, with the same version of paxos-tui',
   ]);
 });
 
-test('a proposer that is answered, or has not waited long, says nothing', async () => {
+test('a proposer does not warn if it got an answer recently, or has not waited long', async () => {
   expect(await warningsOf(10, null)).toEqual([]);
   expect(await warningsOf(18, 9)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+/** The arguments and environment variables of the course's programs. */
 import { describe, expect, test } from 'vitest';
 import { courseHelp, parseCourseArguments } from '../../src/cli/course/course-options.js';
 
@@ -21,7 +22,7 @@ const plain = {
   outputFile: null,
 };
 
-describe('a role, its id and the file, and then options', () => {
+describe('a role, an id and a config file are parsed, followed by options', () => {
   test.each([
     ['acceptor 1 /tmp/paxos.conf', {}, {}],
     ['acceptor 2 /tmp/paxos.conf --log-level debug', {}, { id: 2, logLevel: 'debug' }],
@@ -38,7 +39,7 @@ describe('a role, its id and the file, and then options', () => {
   });
 });
 
-describe('what cannot be meant is refused', () => {
+describe('invalid arguments are refused', () => {
   test.each([
     ['', {}, 'expected a role, one of client, proposer, acceptor, learner, found nothing'],
     [
@@ -67,7 +68,7 @@ describe('what cannot be meant is refused', () => {
   });
 });
 
-test('help tells the options of the role', () => {
+test('--help lists only the options of the role', () => {
   expect(read('client --help')).toEqual({ ok: 'help', role: 'client' });
   expect(courseHelp('client')).not.toContain('--out');
   expect(courseHelp('learner')).toContain('--out FILE');

@@ -19,11 +19,11 @@ export type CourseProgram = {
   readonly exit: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
   readonly out: () => string;
   readonly err: () => string;
-  /** Settles when so many whole lines came out; rejects if it ends before. */
+  /** Resolves when the program has printed `count` complete lines. Rejects if it exits first. */
   lines(count: number): Promise<void>;
-  /** Settles when it says so on standard error; rejects if it ends before. */
+  /** Resolves when standard error matches `pattern`. Rejects if the program exits first. */
   says(pattern: RegExp): Promise<void>;
-  /** Standard input; without an end so far. */
+  /** Writes to standard input, and leaves it open. */
   write(text: string | Buffer): void;
   end(): void;
   kill(signal: NodeJS.Signals): void;
@@ -36,7 +36,7 @@ export type Course = {
   close(): Promise<void>;
 };
 
-/** With groups of its own, so that no other test is heard. */
+/** Uses multicast groups of its own, so that the programs receive no datagrams of other tests. */
 export async function openCourse(): Promise<Course> {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   cpSync(courseFolder, path.join(folder, 'implementation'), { recursive: true });
@@ -50,7 +50,7 @@ export async function openCourse(): Promise<Course> {
     start(role, id, ...words) {
       const child = spawn(`./${role}.sh`, [`${id}`, config, ...words], {
         cwd: path.join(folder, 'implementation'),
-        // A folder of its own, where nobody watches.
+        // A separate runtime folder, so that the programs find no dashboard.
         env: { ...process.env, TMPDIR: folder, XDG_RUNTIME_DIR: folder },
       });
       const program = programOf(child);
@@ -67,7 +67,7 @@ export async function openCourse(): Promise<Course> {
 
 function programOf(child: ChildProcess): CourseProgram {
   const [out, err] = [heardFrom(child.stdout), heardFrom(child.stderr)];
-  child.stdin?.on('error', () => {}); // Of one that was killed.
+  child.stdin?.on('error', () => {}); // Writing fails if the program was killed.
   const exit = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((resolve) => {
     child.once('close', (code, signal) => resolve({ code, signal }));
   });

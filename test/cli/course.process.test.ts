@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => course.close());
 
-/** Three acceptors and two proposers, and those that are named. */
+/** Starts the acceptors and two proposers. */
 function startServers(acceptors = 3): readonly CourseProgram[] {
   const ids = Array.from({ length: acceptors }, (_, index) => index + 1);
   return [...ids.map((id) => course.start('acceptor', id)), ...[1, 2].map((id) => course.start('proposer', id))];
@@ -23,14 +23,14 @@ const many = (count: number, from = 0): string =>
 
 const sorted = (text: string): readonly string[] => text.trimEnd().split('\n').sort();
 
-/** As the harness does it. */
+/** Stops all programs as the course's harness does, and expects each to exit with code 0. */
 async function endAll(programs: readonly CourseProgram[]): Promise<void> {
   spawnSync('pkill', ['-f', course.config]);
   for (const program of programs) expect(await program.exit, program.err()).toEqual({ code: 0, signal: null });
 }
 
-describe('a copy of the folder is a whole implementation', () => {
-  test('what two clients submit is learned by two learners, and by one that comes late, in one order', async () => {
+describe('a copy of the folder is a complete implementation', () => {
+  test('two learners and a late one learn the values of two clients in the same order', async () => {
     const learners = [course.start('learner', 1), course.start('learn', 2)];
     const clients = [course.start('client', 1), course.start('client', 2)];
     const servers = startServers();
@@ -51,7 +51,7 @@ describe('a copy of the folder is a whole implementation', () => {
     expect([...servers, ...learners, ...clients].map((program) => program.err()).join('')).toBe('');
   });
 
-  test('SIGTERM ends every role while values flow, and what was printed is whole to the last line', async () => {
+  test('SIGTERM stops every role while values are being decided, and all printed lines are complete', async () => {
     const programs = [course.start('learner', 1), course.start('learner', 2), ...startServers(2)];
     const client = course.start('client', 1);
     client.write(many(20_000));
@@ -64,8 +64,8 @@ describe('a copy of the folder is a whole implementation', () => {
   });
 });
 
-describe('one process that ends is one process that ends', () => {
-  test('a learner that was killed goes on where its file ends', async () => {
+describe('the exit of one process does not affect the others', () => {
+  test('a learner that was killed continues at the end of its file', async () => {
     const out = path.join(course.folder, 'learn1');
     const reference = course.start('learner', 2);
     const first = course.start('learner', 1, '--out', out);
@@ -87,7 +87,7 @@ describe('one process that ends is one process that ends', () => {
     expect(reference.out().startsWith(whole)).toBe(true);
   });
 
-  test('a line that is too long ends the client, after what came before it', async () => {
+  test('a client exits at a line that is too long, after the earlier lines are decided', async () => {
     startServers();
     const learner = course.start('learner', 1);
     const client = course.start('client', 1);
@@ -101,7 +101,7 @@ describe('one process that ends is one process that ends', () => {
     expect(learner.out()).toBe('1\n2\n');
   });
 
-  test('an acceptor that starts again says that it does not vote, and the others go on', async () => {
+  test('a restarted acceptor warns that it does not vote, and the others keep deciding', async () => {
     const [first] = startServers();
     const learner = course.start('learner', 1);
     const client = course.start('client', 1);
@@ -119,7 +119,7 @@ describe('one process that ends is one process that ends', () => {
   });
 });
 
-/** Settles when the file has so many bytes. */
+/** Resolves when the file has at least `bytes` bytes. */
 async function grown(file: string, bytes: number): Promise<void> {
   const watcher = watch(file);
   await new Promise<void>((resolve) => {
@@ -132,7 +132,7 @@ async function grown(file: string, bytes: number): Promise<void> {
   watcher.close();
 }
 
-describe('what cannot be started is refused in one sentence, with code 2', () => {
+describe('a program that cannot start prints one sentence and exits with code 2', () => {
   test.each([
     ['acceptor', '0', [], 'course: expected an id from 1 to 19, found "0"'],
     ['client', '1', ['--loss', 'much'], 'course: --loss: expected a ratio from 0 to 1 or 0% to 100%, found "much"'],
@@ -150,7 +150,7 @@ describe('what cannot be started is refused in one sentence, with code 2', () =>
     expect(program.out()).toBe('');
   });
 
-  test('a file with a mistake, and none', async () => {
+  test('a config file with an invalid multicast address', async () => {
     const file = readFileSync(course.config, 'latin1');
     writeFileSync(course.config, file.replace(/^acceptors .*$/m, 'acceptors 10.0.0.1 7000'));
     const program = course.start('acceptor', 1);
@@ -163,7 +163,7 @@ describe('what cannot be started is refused in one sentence, with code 2', () =>
 });
 
 describe('course-kit', () => {
-  test('writes a whole implementation, and writes an earlier one anew', async () => {
+  test('writes a complete implementation, and overwrites an earlier kit', async () => {
     const kit = path.join(course.folder, 'kit');
     for (const _ of ['new', 'again']) {
       expect(await run('course-kit', kit)).toEqual({
@@ -178,7 +178,7 @@ describe('course-kit', () => {
     expect(help.stdout).toContain('usage: ./learner.sh ID CONFIG');
   });
 
-  test('leaves a folder alone that is somebody else’s', async () => {
+  test('refuses a folder that contains other files', async () => {
     const folder = path.join(course.folder, 'mine');
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'thesis.txt'), '');

@@ -13,7 +13,7 @@ const isLong = process.env.PAXOS_TUI_LONG === '1';
 const rounds = isLong ? 20 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
 
-/** A random moment is drawn from this; the seed is in the name of each test that draws. */
+/** The seed of the random kills. It is part of the title of each test that uses it. */
 const seed = Number(process.env.PAXOS_TUI_SEED ?? Date.now() % 1_000_000);
 
 /** mulberry32: a seed gives the same numbers everywhere. */
@@ -45,7 +45,7 @@ async function expectOneDecision(...words: string[]): Promise<Preset> {
   return preset;
 }
 
-/** Of workers that ended unasked, or with another code than 0 although asked. */
+/** Returns the exits of workers that were not asked to exit, or that exited with a code other than 0. */
 const unexpectedEndsIn = (records: readonly TraceRecord[]) =>
   records.flatMap((record) => {
     if (record.kind !== 'process' || record.event.type !== 'exited') return [];
@@ -62,7 +62,7 @@ describe.each(presets)('%s decides one value at every learner and client', (name
     for (let round = 0; round < rounds; round++) await expectOneDecision(name, '--set', 'loss=20%');
   });
 
-  const killed = `${rounds} times with an acceptor killed at a random moment and started again (seed ${seed})`;
+  const killed = `${rounds} times with an acceptor killed at a random moment and restarted (seed ${seed})`;
   test.runIf(isLong || name === 'run3')(killed, async () => {
     const acceptors = { run: [1], run2: [3, 4, 5], run3: [1, 2, 3] }[name];
     for (let round = 0; round < rounds; round++) {

@@ -20,8 +20,8 @@ const eventsOfSeedMin = 2_000;
 const repeatEvery = 50;
 
 /**
- * In turn, seed by seed; run2, whose eight clients make it the largest, less often than those of few nodes. Nineteen,
- * so that every twentieth seed, which is run twice, is of another shape each time.
+ * The clusters, which the seeds use in turn. run2 is the largest, with eight clients, so it is used less often. There
+ * are 19, so that the seeds that are run twice (see `repeatEvery`) use all of them.
  */
 const shapes = [
   ...['run acceptors=3', 'run3 acceptors=5', 'run3 acceptors=7', 'duel acceptors=3', 'duel acceptors=5'],
@@ -60,7 +60,7 @@ describe('many seeds', () => {
     report = await startSeedPool({ ...options, onReport: () => {} }).done;
   });
 
-  test('violate no property, leave nothing unknown, decide once healed, and give the same trace twice', () => {
+  test('have no violation or unknown verdict, decide after the faults, and give the same trace when repeated', () => {
     const told = report.failures.map(({ seed, trial, otherHash }) => {
       const { verdict, outcome, stuck, hash } = trial;
       const { state, violations, unknown } = verdict;
@@ -69,7 +69,7 @@ describe('many seeds', () => {
     expect(told).toEqual([]);
   });
 
-  test('are as many and as long as promised', () => {
+  test('reach the required numbers of seeds, events and decrees', () => {
     expect(report.seeds).toBe(seeds);
     expect(report.repeated).toBe(seeds / repeatEvery);
     expect(report.fewestEvents).toBeGreaterThanOrEqual(eventsOfSeedMin);
@@ -77,7 +77,7 @@ describe('many seeds', () => {
     expect(report.decrees).toBeGreaterThan(5 * seeds);
   });
 
-  test('show everything that should happen sometimes', () => {
+  test('reach every coverage goal', () => {
     expect(singleDecreeCoverageGoals.filter((name) => report.sightings[name] === undefined)).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ import { runHere } from './run-here.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A run that decides and then goes on, as long as nobody ends it. */
+/** A run that keeps going until the test stops it. */
 const endless = [
   'run3',
   '--headless',
@@ -21,8 +21,8 @@ const endless = [
   'crashes=[{node: 0, point: before-send, on: prepare}]',
 ];
 
-describe('the exit code says how it ended', () => {
-  test('3 and the reason, where nothing is decided in time', async () => {
+describe('the exit code says how the run ended', () => {
+  test('it is 3, with the reason, if nothing is decided in time', async () => {
     const { code, stdout } = await run(
       'minority',
       '--headless',
@@ -32,18 +32,18 @@ describe('the exit code says how it ended', () => {
       'expect.within=1s',
     );
     expect(code).toBe(3);
-    // A busy machine has not come as far as to START, or to the crashes: then nothing stands in the way yet.
+    // On a busy machine, the run may not have reached START or the crashes, so there is no obstacle yet.
     const why = '(why: (a2, a3 and a4 are down|there is no leader yet|no reason was found)|seed )';
     expect(stdout).toMatch(new RegExp(`^the expectation does not hold: .* after 1 s\\n${why}`, 'm'));
   });
 
-  test('3, where a decision was not expected', async () => {
+  test('it is 3 if a value is decided although no decision was expected', async () => {
     const { code, stdout } = await run('run', '--headless', '--set', 'expect.outcome=undecided');
     expect(code).toBe(3);
     expect(stdout).toContain('the expectation does not hold: 210 is decided, though no decision was expected');
   });
 
-  test('a pace that people can follow is slower, and holds the same', async () => {
+  test('it is 0 with --pace fast, and the output ends with the verdict and the seed', async () => {
     const { code, stdout } = await run('run', '--headless', '--pace', 'fast', '--seed', '7');
     expect(code).toBe(0);
     expect(stdout).toContain('the pace is fast');
@@ -58,7 +58,7 @@ describe('the exit code says how it ended', () => {
   test.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('%s ends everything with %d', async (signal, expected) => {
+  ] as const)('%s stops all processes, with exit code %d', async (signal, expected) => {
     const program = start(endless);
     await program.waitFor(/c5 +submits/);
     expect(program.left().length).toBeGreaterThan(8);
@@ -68,10 +68,10 @@ describe('the exit code says how it ended', () => {
     expect(program.stderr()).toBe('paxos-tui: interrupted\n');
   });
 
-  test('without a terminal nothing can hang up, so SIGHUP ends nothing', async () => {
+  test('SIGHUP is ignored if there is no terminal', async () => {
     const program = start([...endless, '--set', 'faults=[{at: 2s, pause: 2}]'], { isGroup: true });
     await program.waitFor(/c5 +submits/);
-    // As a shell does it that ends: to the workers as well.
+    // An exiting shell sends SIGHUP to the whole process group, including the workers.
     program.kill('SIGHUP');
     await program.waitFor(/is paused/);
     expect(program.stdout()).not.toMatch(/SIGHUP/);
@@ -80,19 +80,19 @@ describe('the exit code says how it ended', () => {
     await program.nothingLeft();
   });
 
-  test('kill -9 while it starts its workers leaves no disk of any of them', async () => {
+  test('kill -9 while the workers are starting leaves no process or disk behind', async () => {
     const kills = process.env.PAXOS_TUI_LONG === undefined ? 2 : 40;
     for (let each = 0; each < kills; each++) {
       const program = start([...endless, '--set', 'storage=disk']);
       await program.untilSpawned(1 + Math.floor(Math.random() * 7));
       program.kill('SIGKILL');
       expect(await program.exit).toMatchObject({ signal: 'SIGKILL' });
-      // A worker that the guard had not heard of yet finds out by itself, once it runs.
+      // A worker that is not yet registered with the guard notices the kill by itself once it has started.
       await program.nothingLeft();
     }
   });
 
-  test('SIGINT before the first worker is up ends everything, too', async () => {
+  test('SIGINT before the first worker has started also stops all processes', async () => {
     const program = start(endless);
     await program.waitFor(/the pace is full/);
     program.kill('SIGINT');
@@ -100,7 +100,7 @@ describe('the exit code says how it ended', () => {
     await program.nothingLeft();
   });
 
-  test('a reader that goes away ends the run without a word', async () => {
+  test('the run ends without an error when the reader of its output closes the pipe', async () => {
     const program = start([], { shell: `'${process.execPath}' '${mainPath}' ${quoted(endless)} | head -n 1` });
     expect((await program.exit).code).toBe(0);
     await program.nothingLeft();
@@ -108,7 +108,7 @@ describe('the exit code says how it ended', () => {
     expect(program.stdout()).toMatch(/run3: .*\n$/);
   });
 
-  test('killed at once with a paused worker, it leaves nothing', async () => {
+  test('kill -9 leaves nothing behind, even if a worker is paused', async () => {
     const program = start([...endless, '--set', 'faults=[{at: 50ms, pause: 2}]']);
     await program.waitFor(/is paused/);
     expect(program.left().length).toBeGreaterThan(8);
@@ -123,7 +123,7 @@ const quoted = (words: readonly string[]) => words.map((word) => `'${word}'`).jo
 describe('recordings', () => {
   const file = path.join(folder, 'run3.ndjson');
 
-  test('--record keeps one, and it replays with the same verdict', async () => {
+  test('--record writes a recording that replays with the same verdict', async () => {
     expect((await run('run3', '--headless', '--record', file)).code).toBe(0);
     expect(statSync(file).mode & 0o777).toBe(0o666 & ~process.umask());
     const { code, stdout, stderr } = await run('replay', file, '--headless');
@@ -134,7 +134,7 @@ describe('recordings', () => {
     expect(recordsOf(printed.stdout)).toEqual(recordsOf(readFileSync(file, 'utf8')));
   });
 
-  test('one in which somebody is killed shortly before the end replays with the same verdict, too', async () => {
+  test('a recording in which a node is killed shortly before the end also replays with the same verdict', async () => {
     const killed = path.join(folder, 'killed.ndjson');
     const words = ['--headless', '--record', killed, '--set', 'faults=[{at: 0ms, kill: 1}]'];
     expect((await run('run3', ...words)).code).toBe(0);
@@ -143,17 +143,17 @@ describe('recordings', () => {
     expect(stdout).not.toContain('is asked to stop');
   });
 
-  test('one that is cut short in a line opens as well', async () => {
+  test('a recording that is truncated in the middle of a line can be replayed', async () => {
     const text = readFileSync(file, 'utf8');
     const cut = path.join(folder, 'cut.ndjson');
     writeFileSync(cut, text.slice(0, Math.floor(text.length * 0.9)));
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
-    expect([0, 4]).toContain(code); // Whether all knew the decision by then is chance.
+    expect([0, 4]).toContain(code); // It depends on timing whether all had learned the decision by then.
     expect(stdout).toMatch(/^the expectation (?:held|could not be checked): /m);
   });
 
-  test('4, where one is cut short before the expectation held; 0, where it is cut short after that', async () => {
+  test('a truncated recording gives exit code 4 if the expectation had not held yet, and otherwise 0', async () => {
     const records = recordsOf(readFileSync(file, 'utf8'));
     const begun = records.findIndex((record) => record.kind === 'step');
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
@@ -166,7 +166,7 @@ describe('recordings', () => {
     expect(late.stdout).toMatch(/^the expectation held: /m);
   });
 
-  test('4, where a record is missing', async () => {
+  test('a missing record gives exit code 4', async () => {
     const records = recordsOf(readFileSync(file, 'utf8'));
     const missing = records.findIndex((record) => record.kind === 'step' && record.node === 1 && record.sequence === 3);
     const { code, stdout } = await runHere('replay', write('gap.ndjson', records.toSpliced(missing, 1)), '--headless');
@@ -174,7 +174,7 @@ describe('recordings', () => {
     expect(stdout).toContain('safety is unknown: report 3 of a1 (incarnation 1) is missing');
   });
 
-  test('1 and the evidence, where two values are decided', async () => {
+  test('two decided values give exit code 1, with the evidence', async () => {
     const records = recordsOf(readFileSync(file, 'utf8')).map(withOtherDecision);
     const { code, stdout } = await runHere('replay', write('split.ndjson', records), '--headless');
     expect(code).toBe(1);
@@ -219,7 +219,7 @@ describe('attach', () => {
     expect(recordsOf(viewer.stdout())).toEqual(recordsOf(owner.stdout()));
   });
 
-  test('whoever did not see the end of a run does not say that safety holds', async () => {
+  test('a viewer that loses its connection before the end of the run reports safety as unknown', async () => {
     const owner = start([...endless, '--json']);
     const [, url = ''] = await owner.waitFor(/"url":"([^"]+)"/);
     const viewer = start(['attach', url, '--headless']);

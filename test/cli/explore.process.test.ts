@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const bounds = 'messages may be lost\n';
 
-test('a small world is complete, the same on one core and on two', async () => {
+test('a small state space is explored completely, with the same result on one core and on two', async () => {
   const words = ['explore', '--proposers', '1', '--learners', '1', '--crash', '1'];
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
@@ -25,13 +25,13 @@ test('a small world is complete, the same on one core and on two', async () => {
       `crash, no retransmissions, ${bounds}`,
   );
   expect(stderr).toMatch(
-    // After lines of progress, on a slow machine.
+    // On a slow machine, progress lines come first.
     /(^|\n)paxos-tui: [\d,]+ steps in [\d.]+ s, [\d,]+ states per second on 2 cores, \d+ MB to store the states\n$/,
   );
   expect((await run(...words, '--cores', '1')).stdout).toBe(stdout);
 });
 
-test('a wrong rule is shown by the shortest scenario, which replays as written', async () => {
+test('a broken version is reported with the shortest scenario, which replays with the same output', async () => {
   const file = path.join(folder, 'found.txt');
   const words = ['explore', '--quirk', 'forgets-promise', '--crash', '1', '--cores', '2'];
   const { code, stdout } = await run(...words, '--out', file);
@@ -49,7 +49,7 @@ test('a wrong rule is shown by the shortest scenario, which replays as written',
   expect(printed.stdout.endsWith(`\n\n${text}`)).toBe(true);
 });
 
-test('a log is explored by its replicas, and its scenario replays as written', async () => {
+test('--log explores a replicated log, and its scenario replays with the same output', async () => {
   const file = path.join(folder, 'log.txt');
   const words = ['explore', '--log', '--acceptors', '3', '--cores', '1'];
   const { code, stdout } = await run(...words, '--quirk', 'proposes-over-reports', '--out', file);
@@ -61,7 +61,7 @@ test('a log is explored by its replicas, and its scenario replays as written', a
   expect((await run(...words)).stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold/);
 });
 
-test('--only judges one property, and --json is one object', async () => {
+test('--only checks one property, and --json prints one object', async () => {
   const words = ['explore', '--quirk', 'forgets-promise', '--crash', '1', '--acceptors', '1', '--json'];
   const { code, stdout } = await run(...words, '--only', 'validity');
   expect(code).toBe(0);
@@ -71,13 +71,13 @@ test('--only judges one property, and --json is one object', async () => {
   expect(violated.violation.depth).toBe(3);
 });
 
-test('--states-max stops it, which is no verdict', async () => {
+test('--states-max stops the search without a verdict, with exit code 4', async () => {
   const { code, stdout } = await run('explore', '--states-max', '1000');
   expect(code).toBe(4);
   expect(stdout).toMatch(/^stopped at --states-max: [\d,]+ states, depth \d+; no violation so far\n/);
 });
 
-test('it shows how far it is, and ctrl-c ends it with what was covered', async () => {
+test('explore shows its progress, and Ctrl-C stops it and prints how many states it covered', async () => {
   const terminal = openProgram(['explore', '--proposers', '3', '--rounds', '3'], { columns: 90, rows: 12 });
   await terminal.until(/[\d,]+ states, depth [1-9]\d*, [\d,]+ to explore/);
   terminal.press('\u0003');

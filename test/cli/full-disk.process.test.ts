@@ -6,13 +6,13 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { mainPath, run, start } from './program.js';
 
-/** No file may grow beyond so many blocks of the shell's. */
+/** The file size limit, in the blocks that the shell's `ulimit -f` uses. */
 const blocks = 16;
 
 test.each([
   ['a simulation', 'sim run2', /^paxos-tui: (.*kept\.ndjson) was only partly saved: the file size limit is reached/m],
   ['a live run', 'run2 --headless', /^paxos-tui: the recording is incomplete: the file size limit is reached/m],
-])('%s', async (_, words, sentence) => {
+])('%s keeps the complete records and exits with code 2 if the disk is full', async (_, words, sentence) => {
   const command = `'${process.execPath}' '${mainPath}' ${words} --record kept.ndjson`;
   const shell = `ulimit -f ${blocks}; cd "$TMPDIR"; pwd; exec ${command}`;
   const program = start([], { shell });
@@ -25,7 +25,7 @@ test.each([
   expect(lines.pop()).toBe('');
   expect(lines.length).toBeGreaterThan(5);
   for (const line of lines) JSON.parse(line);
-  // Whoever reads it sees nothing wrong, or not enough.
+  // `check` finds no violation in the file, but its verdict may be unknown.
   expect([0, 4]).toContain((await run('check', kept)).code);
   await program.nothingLeft();
 });

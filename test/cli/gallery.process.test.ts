@@ -31,7 +31,7 @@ describe('the gallery', () => {
     expect(told[0]).toMatchObject({ breaks: 'promise-monotone', known: null });
   });
 
-  test('plays a scenario to its verdict, with both certificates beside each other, and ends with 1', async () => {
+  test('plays a scenario, shows both certificates side by side, and exits with code 1', async () => {
     const { code, stdout } = await runHere('gallery', 'adopts-first-report', '--headless');
     expect(code).toBe(1);
     expect(stdout).toContain('agreement is violated: two values are decided in decree 0: y and x');
@@ -39,7 +39,7 @@ describe('the gallery', () => {
     expect(stdout).toContain('VIOLATED safe-at: p2 proposes 1.p2 = x');
   });
 
-  test('tells a scenario as JSON', async () => {
+  test('prints the result of a scenario as JSON', async () => {
     const { code, stdout } = await runHere('gallery', 'forgets-accepted', '--json');
     const told = JSON.parse(stdout);
     expect(code).toBe(1);
@@ -48,7 +48,7 @@ describe('the gallery', () => {
     expect(told.violations.map(({ property }: { property: string }) => property)).toContain('agreement');
   });
 
-  test('refuses a name that it does not have, with the nearest one', async () => {
+  test('refuses an unknown name, and suggests the closest one', async () => {
     expect(await runHere('gallery', 'forgets-promises')).toEqual({
       code: 2,
       stdout: '',
@@ -58,7 +58,7 @@ describe('the gallery', () => {
 });
 
 describe('a simulation with a quirk', () => {
-  test('says so and fails with the seed and the command that shows it', async () => {
+  test('warns that it is broken, fails, and prints a command that reproduces the failure', async () => {
     const { code, stdout, stderr } = await run('sim', 'duel', '--seeds', '1..40', '--quirk', 'proposes-own-value');
     expect(code).toBe(1);
     expect(stderr).toContain('this Paxos is broken on purpose: proposes-own-value');
@@ -79,7 +79,7 @@ describe('a simulation with a quirk', () => {
   });
 });
 
-/** Without phase 1, two proposers get what they want at once; each learner hears both. */
+/** Without phase 1, both proposers get their values accepted at once, and each learner receives both. */
 const preset = (title: string, quirks: string) => `title: ${title}
 teaches: What comes of it.
 nodes: {proposers: 2, acceptors: 3, learners: 1}
@@ -98,7 +98,7 @@ function file(name: string, text: string): string {
 }
 
 describe('a preset with a quirk', () => {
-  test('runs real workers that are wrong, and ends red with 1', async () => {
+  test('runs broken workers, reports the violation, and exits with code 1', async () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
     expect(stdout).toContain(
@@ -108,14 +108,14 @@ describe('a preset with a quirk', () => {
     expect(code).toBe(1);
   });
 
-  test('is refused where its title does not name the quirk', async () => {
+  test('is refused if its title does not name the quirk', async () => {
     const silent = file('silent.yaml', preset('Plain Paxos', 'skips-prepare'));
     const { code, stderr } = await runHere(silent, '--headless');
     expect(code).toBe(2);
     expect(stderr).toContain('title: add "skips-prepare" to the title, so that nobody runs this broken version');
   });
 
-  test('is refused for a quirk that is not in the gallery, with the nearest one', async () => {
+  test('is refused for a quirk that is not in the gallery, and the closest name is suggested', async () => {
     const unknown = file('unknown.yaml', preset('A cluster that skips-prepares', 'skips-prepares'));
     const { code, stderr } = await runHere(unknown, '--headless');
     expect(code).toBe(2);

@@ -14,7 +14,7 @@ const exited = { type: 'exited', signal: null, crashPoint: null, stderrTail: '',
 const note = (level: 'info' | 'warning', text: string): TraceRecord =>
   ({ kind: 'note', node: null, incarnation: 1, sequence: 100, atMs: 50, level, text }) as TraceRecord;
 
-/** A run that is over when its end is asked for. `kept` is told where its recording was to be kept. */
+/** A fake cluster that emits its end record on `close()`. `kept` collects the paths passed to `keepTrace`. */
 function clusterOf(
   records: readonly TraceRecord[],
   start: HostedStartResult,
@@ -51,7 +51,7 @@ const wishes = { recording: 'kept.ndjson', whenInterrupted: new Promise(() => {}
 const judged = (records: readonly TraceRecord[]): Promise<Attempt> =>
   runAttempt(clusterOf(records, { ok: true }), wishes);
 
-test('a run that does all that is asked is passed, and its recording is not kept', async () => {
+test('a correct run passes, and its recording is not kept', async () => {
   const kept: (string | null)[] = [];
   const cluster = clusterOf(traceOf('echo', [right, right]), { ok: true }, kept);
   expect(await runAttempt(cluster, wishes)).toEqual({
@@ -60,16 +60,21 @@ test('a run that does all that is asked is passed, and its recording is not kept
   expect(kept).toEqual([]);
 });
 
-/** A record of a client is missing: whatever it told is unknown. */
+/** Removes one record of a client, which makes the verdict unknown. */
 const withGap = (records: readonly TraceRecord[]): readonly TraceRecord[] =>
   records.filter(({ node, sequence }) => node !== 2 || sequence !== 1);
 
 test.each<[string, readonly TraceRecord[], Partial<Attempt>, RegExp]>([
   ['a wrong answer', traceOf('echo', [right, wrong]), { state: 'wrong', cause: 'same-payload' }, /answered/],
   ['nothing but refusals', traceOf('echo', [refused]), { state: 'failed', cause: 'late' }, /^0 of 1 request/],
-  ['a gap in what was told', withGap(traceOf('echo', [right, right, right])), { state: 'failed', cause: 'late' }, /./],
-  ['a wrong answer beside a gap', withGap(traceOf('echo', [right, wrong, right])), { state: 'wrong' }, /answered/],
-])('%s is not passed, and its recording is kept', async (_what, records, expected, reason) => {
+  ['a gap in the records', withGap(traceOf('echo', [right, right, right])), { state: 'failed', cause: 'late' }, /./],
+  [
+    'a wrong answer together with a gap',
+    withGap(traceOf('echo', [right, wrong, right])),
+    { state: 'wrong' },
+    /answered/,
+  ],
+])('%s does not pass, and the recording is kept', async (_what, records, expected, reason) => {
   expect(await judged(records)).toMatchObject({
     ...expected,
     reason: expect.stringMatching(reason),
@@ -93,7 +98,7 @@ test.each<[HostedStartResult & { ok: false }, Partial<Attempt>]>([
   });
 });
 
-test('remarks are warnings that were not taken back, and ends that nobody wished', async () => {
+test('the remarks list warnings that were not retracted, and unexpected exits with an error', async () => {
   const records = [
     ...traceOf(
       'echo',
@@ -112,7 +117,7 @@ test('remarks are warnings that were not taken back, and ends that nobody wished
   expect((await judged(records)).remarks).toEqual(['n1 ended by itself: exit 3', 'n1 floods the others']);
 });
 
-test('a run ends at once where more of it would change nothing', async () => {
+test('a run is stopped early after a conclusive violation', async () => {
   const endless = { ...clusterOf(traceOf('echo', [wrong]), { ok: true }), finishedAtMs: new Promise<number>(() => {}) };
   const isConclusiveCause = (cause: unknown): boolean => cause === 'same-payload';
   expect(await runAttempt(endless, { ...wishes, isConclusiveCause })).toMatchObject({
@@ -121,7 +126,7 @@ test('a run ends at once where more of it would change nothing', async () => {
   });
 });
 
-test('a run goes on where more of it may change what counts', async () => {
+test('a run continues to its end if its violation is not conclusive', async () => {
   const order: string[] = [];
   const cluster = clusterOf(traceOf('echo', [wrong]), { ok: true });
   const finishedAtMs = new Promise<number>((resolve) => {

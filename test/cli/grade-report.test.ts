@@ -31,7 +31,7 @@ const grades = [
   { name: 'dan', problem: 'expected a folder', results: new Map() },
 ];
 
-test('a table says what each passed, and below it what was wrong, remarks of one kind once', () => {
+test('the table shows each result, followed by the failures and by one remark of each kind', () => {
   expect(formatGrades(grades, tests)).toEqual([
     'submission  run       loss      passed',
     '=ann        ok        ok        2 of 2',
@@ -45,7 +45,7 @@ test('a table says what each passed, and below it what was wrong, remarks of one
   ]);
 });
 
-test('a spreadsheet takes no name for a formula, and no quotation mark for an end', () => {
+test('the CSV escapes names that look like formulas, and quotation marks', () => {
   expect(gradesCsv(grades, tests).split('\r\n')).toEqual([
     'submission,passed,tests,run,loss,notes',
     "'=ann,2,2,passed,passed,",
@@ -57,7 +57,7 @@ test('a spreadsheet takes no name for a formula, and no quotation mark for an en
   ]);
 });
 
-test('in a report for programs what could not be judged is an error, and never a pass', () => {
+test('the JUnit report shows a test that could not be judged as an error, never as passed', () => {
   const report = gradesJunit(grades, tests);
   expect(report).toContain('<testsuite name="=ann" tests="2" failures="0" errors="0">');
   expect(report).toContain('<testcase classname="=ann" name="run" time="1.3"/>');
@@ -72,6 +72,6 @@ test.each([
   [true, gradeOf('a', busy, passed)],
   [false, gradeOf('a', busy, wrong)],
   [false, gradeOf('a', busy, busy, 'the grading was broken off')],
-])('nothing but a busy machine is to blame: %s', (isBusyAlone, grade) => {
+])('a grade is inconclusive only if a busy machine is the sole cause of its failures: %s', (isBusyAlone, grade) => {
   expect(isInconclusive(grade)).toBe(isBusyAlone);
 });

@@ -14,9 +14,9 @@ const attemptOf = (told: Told): Attempt => ({
 });
 
 /**
- * A program of which so much is told on a busy and on a calm machine, where `load` says which it is, attempt by
- * attempt; `calms`: others leave it alone sooner or later. A test has two attempts. Answers what counts, and how many
- * attempts there were.
+ * Grades a fake program whose result is `busy` on a busy machine and `calm` on an idle one. `load` has one character
+ * per run: `#` for busy, `.` for idle. `calms` says whether waiting for an idle machine succeeds. A test has two
+ * attempts. Returns the state that counts, and the attempt number of each run.
  */
 async function graded(
   { busy, calm }: { readonly busy: Told; readonly calm: Told },
@@ -41,21 +41,21 @@ const right = { busy: 'late', calm: 'passed' } as const;
 const slow = { busy: 'late', calm: 'late' } as const;
 
 test.each([
-  ['a right program passes on a calm machine', right, '..', true, 'passed after 0'],
-  ['a right program is tried again when the machine is calm', right, '#.', true, 'passed after 0 0'],
-  ['it may get busy again', right, '###.', true, 'passed after 0 0 0 0'],
-  ['a right program never fails for a machine that stays busy', right, '####', false, 'too busy after 0'],
-  ['nor for one that gets busy each time', right, '#####', true, 'too busy after 0 0 0 0'],
-  ['a program that is too slow by itself has failed', slow, '..', true, 'failed after 0 1'],
-  ['and is not excused by a moment', slow, '#..', true, 'failed after 0 0 1'],
+  ['a correct program passes on an idle machine', right, '..', true, 'passed after 0'],
+  ['a correct program is retried when the machine is idle', right, '#.', true, 'passed after 0 0'],
+  ['a correct program is retried again if the machine gets busy again', right, '###.', true, 'passed after 0 0 0 0'],
+  ['a correct program does not fail if the machine stays busy', right, '####', false, 'too busy after 0'],
   [
-    'what must never happen counts, however busy the machine is',
-    { busy: 'wrong', calm: 'wrong' },
-    '#',
-    false,
-    'wrong after 0',
+    'a correct program does not fail if the machine gets busy in every retry',
+    right,
+    '#####',
+    true,
+    'too busy after 0 0 0 0',
   ],
-  ['whoever passes on a busy machine has passed', { busy: 'passed', calm: 'late' }, '#', true, 'passed after 0'],
+  ['a program that is too slow on an idle machine fails', slow, '..', true, 'failed after 0 1'],
+  ['a slow program fails even if the machine was busy in its first run', slow, '#..', true, 'failed after 0 0 1'],
+  ['a safety violation counts even on a busy machine', { busy: 'wrong', calm: 'wrong' }, '#', false, 'wrong after 0'],
+  ['a pass on a busy machine counts', { busy: 'passed', calm: 'late' }, '#', true, 'passed after 0'],
 ] as const)('%s', async (_name, program, load, calms, expected) => {
   expect(await graded(program, load, calms)).toBe(expected);
 });

@@ -30,7 +30,7 @@ afterAll(() => {
 const why = bridge === null ? ' (skipped: this user may not have network namespaces with a bridge)' : '';
 
 test.skipIf(bridge === null).each(counts)(
-  `%i replicas on as many hosts decide, and go on without one, whatever is lost${why}`,
+  `%i replicas on separate hosts decide despite message loss, and continue without one of them${why}`,
   async (count) => {
     if (bridge === null) return;
     const hosts = bridge.hosts.slice(0, count);
@@ -82,13 +82,13 @@ test.skipIf(bridge === null).each(counts)(
     const long = 'x'.repeat(7_000);
     expect(await asked(1, `put a 1\\nput long ${long}\\nget a\\n`)).toBe('ok\nok\n1\n');
 
-    // The client is on another host, and no file names it.
+    // The client is on another host, and is not in the config file.
     await watcher.waitFor(/slot 0 is decided in .*put a 1/);
 
     const second = at(1, '', 'attach', '--config', config, '--key', key, '--app', 'kv', '--headless');
     await second.waitFor(/slot 0 is decided in .*put a 1/);
 
-    // Cut off, whoever leads: the others go on, and it learns what it missed.
+    // Host 0 is disconnected, whether or not it leads. The others continue, and it catches up afterwards.
     bridge.plug(0, false);
     expect(await asked(1, 'put a 2\\nget long\\n')).toBe(`ok\n${long}\n`);
     bridge.plug(0, true);
@@ -111,11 +111,11 @@ test.skipIf(bridge === null).each(counts)(
 );
 
 test.skipIf(bridge === null || !isLong)(
-  `hosts whose own name is an address of their loopback find each other, and no replica runs on two${why}`,
+  `hosts whose own name resolves to loopback find each other, and a replica that runs twice is detected${why}`,
   async () => {
     if (bridge === null) return;
     const [config, key, disks] = [file('names.txt'), file('names.key'), file('own-disk')];
-    // As people type it on several systems.
+    // The file has tabs and Windows line endings, as files typed on other systems do.
     writeFileSync(config, 'one\t10000\r\ntwo\t10000\r\nthree\t10000\r\n');
     expect((await runHere('key', key)).code).toBe(0);
     const names = ['one', 'two', 'three', 'four'];
@@ -126,7 +126,7 @@ test.skipIf(bridge === null || !isLong)(
       const [prefix, command] = [bridge.hosts[host]?.prefix ?? [], [process.execPath, mainPath, ...words]].map((each) =>
         each.map((word) => `'${word}'`).join(' '),
       );
-      // Shorter frames, as tunnels have them.
+      // A smaller MTU, as in a tunnel.
       const short = 'mount -t sysfs none /sys && ip link set eth0 mtu 1300';
       const inside = `mount --bind "$0" /etc/hosts && ${short} && exec "$@"`;
       const program = start([], {
@@ -163,7 +163,7 @@ test.skipIf(bridge === null || !isLong)(
       / it is in use; the config file gives this host \(two\) replica 1, so use --id 1 instead of --id 0\n$/,
     );
 
-    // Replica 0 is down while another host takes its number, and comes back.
+    // While replica 0 is down, another host starts with its id. Then the original replica restarts.
     replicas[0]?.kill('SIGKILL');
     await replicas[0]?.exit;
     const stray = replica(0, 3);
@@ -183,7 +183,7 @@ test.each([
   ['5a'.repeat(20), 0o600, 'found only 40 digits: copy the file again'],
   ['r0 10000', 0o600, 'found other text'],
   ['5a'.repeat(32), 0o640, 'other users can read this file; run chmod 600 KEY'],
-])('a key file that is none, or no secret, is refused: %j', async (text, mode, sentence) => {
+])('a key file that is invalid, or readable by other users, is refused: %j', async (text, mode, sentence) => {
   const [config, key] = [file('for-keys.txt'), file('bad.key')];
   writeFileSync(config, '127.0.0.2 10000\n');
   rmSync(key, { force: true });
@@ -193,7 +193,7 @@ test.each([
   expect(stderr).toContain(sentence.replace('KEY', key));
 });
 
-test('hosts whose names nobody knows are told in one sentence', async () => {
+test('host names that cannot be resolved are reported in one sentence', async () => {
   const [config, key] = [file('unknown.txt'), file('unknown.key')];
   writeFileSync(config, 'no..a 10000\nno..b 10000\nno..c 10000\n');
   await runHere('key', key);
@@ -204,8 +204,8 @@ test('hosts whose names nobody knows are told in one sentence', async () => {
 });
 
 /**
- * Each host is a folder here, and what runs there a process of this machine, at a loopback address of its own. As ssh
- * does, it takes all of its input.
+ * A fake ssh. Each host is a folder, and its commands run on this machine with a loopback address of their own. Like
+ * ssh, it reads all of its standard input.
  */
 const remoteShell = `#!/bin/sh
 host=$1; shift; mkdir -p "$HOSTS/$host" && cd "$HOSTS/$host" && cat > input && exec sh -c "$*" < input`;
@@ -227,7 +227,7 @@ test.skipIf(process.platform !== 'linux')('the script for ssh starts each replic
     writeFileSync(path.join(programs, name), text, { mode: 0o755 });
   }
   writeFileSync(file('start.sh'), printed.stdout);
-  // This shell reads a pipe line by line, so what it starts could read the rest.
+  // bash reads a piped script line by line, so a command that it starts could consume the rest of the script.
   const startAll = (): Program => {
     const shell = `cat '${file('start.sh')}' | HOSTS='${folder}/at' PATH='${programs}':"$PATH" bash`;
     return start([], { shell, cwd: folder });
@@ -266,7 +266,7 @@ test.each([
     'r0 10000',
     'CONFIG: Kubernetes gives each replica a fixed host name, so the file must have "paxos-0.paxos" instead of "r0"',
   ],
-])('hosts that %s cannot have are refused in one sentence', async (tool, line, sentence) => {
+])('hosts --print %s refuses unsuitable input in one sentence', async (tool, line, sentence) => {
   const config = file(`${tool}.txt`);
   writeFileSync(config, `${line}\n`);
   const key = file(`${tool}.key`);

@@ -1,3 +1,4 @@
+/** The output of a course learner: continuing a file given with `--out`, and writing to standard output. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** A learner that starts with the file as it is, and learns these values. Answers why it cannot go on, if so. */
+/** Opens the existing file as a learner does, and writes these values. Returns the reason of a refusal, or null. */
 async function learn(...batches: readonly string[]): Promise<string | null> {
   let refusal: string | null = null;
   const opened = openLearnedValuesFile(file, (reason) => {
@@ -30,33 +31,33 @@ async function learn(...batches: readonly string[]): Promise<string | null> {
 }
 const held = (): string => readFileSync(file, 'latin1');
 
-describe('a learner with --out goes on where the file ends', () => {
+describe('a learner with --out continues at the end of the file', () => {
   test.each([
-    ['that is not there', null],
+    ['that does not exist', null],
     ['that is empty', ''],
     ['with some of the values', '1\n22\n'],
-    ['with a value and the half of the next one', '1\n2'],
-    ['that was torn within the first value', '1'],
-    ['with all of them', '1\n22\n\xff\r\n4\n'],
+    ['with one value and half of the next', '1\n2'],
+    ['that was cut off in the first value', '1'],
+    ['with all of the values', '1\n22\n\xff\r\n4\n'],
   ])('a file %s', async (_, before) => {
     if (before !== null) writeFileSync(file, before, 'latin1');
     expect(await learn('1\n', '22\n\xff\r\n', '4\n')).toBeNull();
     expect(held()).toBe('1\n22\n\xff\r\n4\n');
   });
 
-  test('and keeps what it holds, however little is learned so far', async () => {
+  test('the file keeps its lines while the learner is still behind', async () => {
     writeFileSync(file, '1\n2\n3\n');
     expect(await learn('1\n')).toBeNull();
     expect(held()).toBe('1\n2\n3\n');
   });
 
-  test('and touches nothing before it has learned something', async () => {
+  test('the file is not changed before the first value is learned', async () => {
     writeFileSync(file, 'my thesis');
     expect(await learn()).toBeNull();
     expect(held()).toBe('my thesis');
   });
 
-  test('of a hundred thousand lines, torn', async () => {
+  test('a file that was cut off is completed to 100,000 lines', async () => {
     const lines = Array.from({ length: 100_000 }, (_, index) => `${index}\n`);
     writeFileSync(file, `${lines.slice(0, 70_000).join('')}700`);
     expect(await learn(lines.slice(0, 40_000).join(''), lines.slice(40_000).join(''))).toBeNull();
@@ -81,12 +82,17 @@ describe('a file that this run did not write is left as it is', () => {
       '/learn1:1: the file has "my thesis", but this run learned "1"',
     ],
     [
-      'an end that is no torn one',
+      'an incomplete last line that is not the start of the next value',
       '1\n2\nnotes',
       ['1\n2\n', '3\n'],
       '/learn1:3: the file has "notes", but this run learned "3"',
     ],
-    ['an end behind the last value', '1\n20', ['1\n', '2\n'], '/learn1:2: the file has "20", but this run learned "2"'],
+    [
+      'an incomplete last line that is longer than the next value',
+      '1\n20',
+      ['1\n', '2\n'],
+      '/learn1:2: the file has "20", but this run learned "2"',
+    ],
   ])('%s', async (_, before, learned, place) => {
     writeFileSync(file, before);
     expect(await learn(...learned)).toBe(`${place}, so the file belongs to another run: choose another file`);
@@ -94,7 +100,7 @@ describe('a file that this run did not write is left as it is', () => {
   });
 });
 
-test('a folder that is not there, and what is no file, are refused', async () => {
+test('--out refuses a file in a missing folder, and a path that is a folder', async () => {
   file = path.join(folder, 'nowhere', 'learn1');
   expect(await learn()).toBe('--out /nowhere/learn1: the folder does not exist');
   file = folder;
@@ -102,7 +108,7 @@ test('a folder that is not there, and what is no file, are refused', async () =>
 });
 
 describe('standard output', () => {
-  test('has one line a value, byte for byte', () => {
+  test('has one line per value, with its bytes unchanged', () => {
     const written: Buffer[] = [];
     const hear = createLearnedValueWriter({ write: (bytes) => written.push(bytes) });
     hear([{ type: 'chat-log', from: 0, lines: ['1', '\u00ff\r'] }]);
@@ -111,7 +117,7 @@ describe('standard output', () => {
     expect(Buffer.concat(written).toString('latin1')).toBe('1\n\u00ff\r\n\n');
   });
 
-  test('that nobody reads is behind, and is whole and in order once it is read', async () => {
+  test('is buffered while nobody reads it, and then arrives complete and in order', async () => {
     const stream = new PassThrough({ highWaterMark: 1 });
     const output = createStreamOutput(stream);
     const lines = Array.from({ length: 9 }, (_, index) => `${index}${'x'.repeat(1024 * 1024)}\n`);
@@ -127,7 +133,7 @@ describe('standard output', () => {
     expect(Buffer.concat(read).toString() === lines.join('')).toBe(true);
   });
 
-  test('that is never read does not hold up the end for long', async () => {
+  test('does not block close() if it is never read', async () => {
     const output = createStreamOutput(new PassThrough({ highWaterMark: 1 }));
     output.write(Buffer.from('1\n'));
     output.write(Buffer.from('2\n'));

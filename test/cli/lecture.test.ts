@@ -38,7 +38,7 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', async
   if (!played.ok) expect.fail(played.reason);
   const { steps } = played.lecture;
   expect(steps.length).toBeGreaterThan(5);
-  // Four rows of a terminal with 100 columns, and one for the place.
+  // The text of a step must fit into four rows of a terminal with 100 columns.
   expect(steps.filter(({ text }) => text.length > 400)).toEqual([]);
   expect(await writeFigures(path.join(folder, name), played.lecture)).toBeNull();
   const figures = readdirSync(path.join(folder, name));
@@ -70,7 +70,7 @@ test.each([
   );
 });
 
-test('an unknown name lists those that exist', async () => {
+test('the error for an unknown name lists the existing lectures', async () => {
   expect(await readLecture('nobody', installation)).toMatchObject({
     reason: expect.stringMatching(/disk, duel and leader$/),
   });

@@ -1,3 +1,4 @@
+/** The sentence that says why a single decree is not decided. */
 import { describe, expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import { persist } from '../../../src/paxos/effect.js';
@@ -8,7 +9,7 @@ import { a2, a3, a4, b, c6, decree, l5, p0, p1, presetOf, proposal, small, Trace
 
 const everyone = [p0, p1, a2, a3, a4, l5, c6];
 
-/** All up, START heard, a value submitted. */
+/** All nodes are running and have received START, and a value was submitted. */
 function busy(preset: Preset = presetOf(small)): TraceScript {
   const script = started(preset);
   script.acts(c6, { type: 'submit', decree, value: 'x', proposer: p0 });
@@ -68,13 +69,13 @@ function preempts(script: TraceScript, times: number): TraceScript {
 }
 
 describe('why nothing is decided', () => {
-  test('it simply goes on', () => {
+  test('no reason is given while a decision is still possible', () => {
     expect(stuck(busy())).toBeNull();
     expect(stuck(preempts(busy(), 3))).toBeNull();
     expect(stuck(busy().exits(a2).exits(p0))).toBeNull();
   });
 
-  test('nobody leads yet', () => {
+  test('no leader is elected yet', () => {
     expect(stuck(up())).toBe('there is no leader yet: the nodes are still electing one');
   });
 
@@ -85,7 +86,7 @@ describe('why nothing is decided', () => {
     expect(stuck(started())).toBeNull(); // Its client is about to submit one.
   });
 
-  test('too few acceptors for a quorum, each with its reason', () => {
+  test('too few acceptors can vote, and the reason is given for each of the others', () => {
     const script = busy().exits(a2).process(a3, { type: 'paused' });
     expect(stuck(script)).toBe('a2 is down, a3 is paused: 1 of 3 acceptors can vote, but a quorum needs 2');
     expect(stuck(script.process(a3, { type: 'resumed' }))).toBeNull();
@@ -105,7 +106,7 @@ describe('why nothing is decided', () => {
     expect(stuck(script)).toBe('a2 and a3 are abstaining (new disk): 1 of 3 acceptors can vote, but a quorum needs 2');
   });
 
-  test('no proposer and no learner', () => {
+  test('all proposers or all learners are down', () => {
     expect(stuck(busy().exits(p0).exits(p1))).toBe('no proposer can propose: p0 and p1 are down');
     expect(stuck(busy().exits(l5).exits(c6))).toBe('no learner can learn: l5 is down');
     expect(stuck(busy().exits(l5))).toBeNull(); // The client asks the proposers.
@@ -119,29 +120,29 @@ describe('why nothing is decided', () => {
     expect(stuck(preempts(busy(), 14))).toBe('p0 and p1 pre-empt each other, 14 ballots so far');
   });
 
-  test('a new decree starts with a clean slate', () => {
+  test('the pre-emptions of an earlier decree do not count in a new one', () => {
     const script = preempts(busy(), 14);
     expect(stuck(script.supervisor({ kind: 'decree', decree: nodeId(1) as number as typeof decree }))).toBeNull();
   });
 });
 
-describe('once it is chosen', () => {
+describe('after a value is chosen', () => {
   const chosen = (): TraceScript => {
     const script = busy();
     script.acts(p0, { type: 'chosen', decree, proposal: proposal('1.0', 'x') });
     return script;
   };
 
-  test('it goes on until everyone knows', () => {
+  test('no reason is given while all nodes can still learn it', () => {
     expect(stuck(chosen())).toBeNull();
     expect(stuck(chosen().exits(a2).exits(a3))).toBeNull();
   });
 
-  test('a learner that is down never hears of it', () => {
+  test('a learner that is down cannot learn it', () => {
     expect(stuck(chosen().exits(l5))).toBe('x is chosen, but no learner can learn: l5 is down');
   });
 
-  test('it can be forgotten: then a quorum is needed to find it again', () => {
+  test('if no running node knows it, a quorum is needed to find it again', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
       'x is chosen, but no running node knows it; a2 and a3 are down: 1 of ' +
@@ -149,7 +150,7 @@ describe('once it is chosen', () => {
     );
   });
 
-  test('whoever cannot hear of it is named', () => {
+  test('the nodes that cannot learn it are named', () => {
     expect(stuck(chosen().process(c6, { type: 'paused' }))).toBe(
       'x is chosen, but some nodes cannot learn it: c6 is paused',
     );
@@ -160,10 +161,10 @@ describe('once it is chosen', () => {
   });
 });
 
-describe('whom the network lets hear whom', () => {
+describe('partitions and cut links', () => {
   test.each<[string, Partial<FaultSettings>, string | null]>([
     [
-      'a partition in which nobody has both',
+      'a partition in which no proposer reaches a quorum',
       { groups: [[p0, a2], [p1, a3], [a4]] },
       'because of the partition, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a2, p1 reaches a3',
     ],
@@ -179,7 +180,7 @@ describe('whom the network lets hear whom', () => {
         'acceptor, p1 reaches no acceptor',
     ],
     [
-      'a side that can go on',
+      'one side of the partition has a quorum',
       {
         groups: [
           [p0, a2, a3],
@@ -189,23 +190,23 @@ describe('whom the network lets hear whom', () => {
       null,
     ],
     [
-      'learners apart',
+      'the learners are cut off',
       { groups: [[p0, p1, a2, a3, a4], [l5]] },
       'because of the partition, the votes do not reach any learner (l5)',
     ],
     [
-      'clients apart',
+      'the clients are cut off',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
       'because of the partition, only p0 and p1 can reach a quorum, and no client can reach those proposers',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [
-      'links cut one way each',
+      'one-way cuts leave no proposer with a quorum',
       { rules: [cut(p0, a2), cut(a3, p0), cut(p1, a2), cut(p1, a3), cut(a4, p1)] },
       'because of cut links, no proposer can reach a quorum (2 of 3 acceptors): p0 reaches a4, p1 reaches no acceptor',
     ],
     [
-      'links that lose one type alone',
+      'a link drops only one type of message',
       { rules: [{ ...cut(p0, a2), types: ['accept'] }, cut(p0, a3), cut(p1, a3)] },
       null,
     ],
@@ -213,7 +214,7 @@ describe('whom the network lets hear whom', () => {
     expect(stuck(faults(busy(), settings))).toBe(sentence);
   });
 
-  test('a partition with an acceptor down on the side that could go on', () => {
+  test('an acceptor is down on the only side of a partition that had a quorum', () => {
     expect(
       stuck(
         faults(busy(), {
@@ -227,7 +228,7 @@ describe('whom the network lets hear whom', () => {
   });
 });
 
-test('what is chosen cannot be heard of on the other side', () => {
+test('nodes on the other side of a partition cannot learn the chosen value', () => {
   const script = TraceScript.decided();
   for (const node of everyone) script.process(node, { type: 'spawned', pid: 1 });
   expect(stuck(script)).toBeNull();
@@ -271,13 +272,13 @@ describe('messages that are held', () => {
   };
   const holding = { rules: [{ ...noFault, isHeld: true }] };
 
-  test('wait for a hand', () => {
+  test('are given as the reason until the user releases them', () => {
     const script = held(faults(busy(), holding), 1);
     expect(stuck(script)).toBe('1 message is held until you release it; it is from p0 to a2');
     expect(stuck(held(script, 2))).toBe('2 messages are held until you release them; the first is from p0 to a2');
   });
 
-  test('are no obstacle once nothing is held any more, nor where none is', () => {
+  test('are not the reason after the rule that holds them is removed, or if no message is held', () => {
     expect(stuck(faults(held(faults(busy(), holding), 1), {}))).toBeNull();
     expect(stuck(faults(busy(), holding))).toBeNull();
   });

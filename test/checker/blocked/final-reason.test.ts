@@ -1,6 +1,6 @@
 /**
- * The reason for a missing decision, after the end of the run. The end itself is not the reason, but the obstacle
- * before it.
+ * The reason for a missing decision, after the run has ended. It must be the obstacle before the shutdown, not the
+ * shutdown itself.
  */
 import { describe, expect, test } from 'vitest';
 import { FinalBlockedReason } from '../../../src/checker/blocked/blocked-reason.js';
@@ -8,7 +8,7 @@ import { type Decree, decreeNumber } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { a2, a3, a4, decree, l5, p0, TraceScript } from '../trace-script.js';
 
-/** Everyone is up, START was heard, and p0 has prepared 1.0. */
+/** All nodes are running, l5 is elected, and p0 has prepared 1.0. */
 function begun(): TraceScript {
   const script = new TraceScript();
   for (const node of [0, 1, 2, 3, 4, 5, 6]) {
@@ -33,26 +33,26 @@ function obstacleInHindsight(records: readonly TraceRecord[], of: Decree): strin
   return finalReason.reasonText();
 }
 
-describe('an obstacle in hindsight', () => {
-  test('is not that the run ended its nodes', () => {
+describe('the final reason', () => {
+  test('ignores nodes that were stopped at the end of the run', () => {
     expect(obstacleInHindsight(closed(begun()).records, decree)).toBeNull();
   });
 
-  test('is what stood in the way until then', () => {
+  test('is the obstacle that existed before the shutdown', () => {
     expect(obstacleInHindsight(closed(begun().exits(a3).exits(a4)).records, decree)).toBe(down);
   });
 
-  test('is a node that was killed just before the end, too', () => {
+  test('includes nodes that were killed just before the end', () => {
     const killed = (script: TraceScript, node: typeof a3) =>
       script.process(node, { type: 'ending', how: 'kill' }).exits(node);
     expect(obstacleInHindsight(closed(killed(killed(begun(), a3), a4)).records, decree)).toBe(down);
   });
 
-  test('is the last state of a recording that was cut short', () => {
+  test('is the last obstacle in a truncated recording', () => {
     expect(obstacleInHindsight(begun().exits(a3).exits(a4).records, decree)).toBe(down);
   });
 
-  test('of an earlier decree is not what came after the next was opened', () => {
+  test('for an earlier decree ignores events after the next decree was opened', () => {
     const script = begun()
       .supervisor({ kind: 'decree', decree: decreeNumber(1) })
       .exits(a3)

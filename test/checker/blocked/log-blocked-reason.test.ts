@@ -14,7 +14,7 @@ function obstaclesIn(records: readonly TraceRecord[]): BlockedReason {
   return obstacles;
 }
 
-/** Served, with all its processes known to be up. */
+/** A log that has answered one command, with all its processes running. */
 function up(): LogScript {
   const script = LogScript.served();
   for (const node of [r0, r1, r2, c3]) {
@@ -36,16 +36,16 @@ function holdStatus(script: LogScript): void {
   script.records.push({ ...fate, sequence: 99, atMs: 9 });
 }
 
-describe('why a log does not go on', () => {
+describe('why a log makes no progress', () => {
   const cases: readonly (readonly [string, (script: LogScript) => void, string | null])[] = [
-    ['nothing stands in its way', () => {}, null],
+    ['there is no obstacle', () => {}, null],
     [
-      'too few members live',
+      'too few members are available',
       (script) => void script.exits(r1).process(r2, { type: 'paused' }),
       'slot 1: r1 is down, r2 is paused, which leaves 1 of 3 members to accept, but a quorum needs 2',
     ],
     [
-      'members that do not report may live all the same',
+      'members that do not report are not described as down',
       (script) =>
         void script
           .process(r1, { type: 'not-reporting', how: 'lost' })
@@ -53,7 +53,7 @@ describe('why a log does not go on', () => {
       'slot 1: r1 and r2 are not reporting: 1 of 3 members is reporting, but a quorum needs 2',
     ],
     [
-      'a partition leaves nobody a quorum',
+      'a partition leaves no member with a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
       'slot 1: because of the partition, no member can reach a quorum (2 of 3): r0 reaches ' +
         'nobody, r1 reaches nobody, r2 reaches nobody',
@@ -68,7 +68,7 @@ describe('why a log does not go on', () => {
       'cut links separate c3 from the leader r0',
     ],
     [
-      'a client that hears one replica is served through it',
+      'a client that still receives from one replica is not blocked',
       (script) => {
         script.invokes(2, 'get a');
         const rules = [r0, r1].map((from) => ({ ...noFault, from, to: c3, lossRatio: 1 }));
@@ -106,7 +106,7 @@ describe('why a log does not go on', () => {
     expect(obstacles.fork().reasonText()).toBe(sentence);
   });
 
-  test('a change of the members is held back until somebody answers, or its client is gone, or another leads', () => {
+  test('a delayed membership change is the reason until it is released, its client exits or the leader changes', () => {
     const script = up();
     const change = 'members add 4 add 5';
     script.invokes(2, change);
@@ -142,7 +142,7 @@ describe('why a log does not go on', () => {
     expect(later(() => script.exits(c3))).toBeNull();
   });
 
-  describe('after a change of the members', () => {
+  describe('after a membership change', () => {
     const seated = (script: LogScript, from: number, nodes: readonly (readonly [NodeId, string])[]): void => {
       const members = nodes.map(([node, disk]) => ({ node, seat: node, disk }));
       const quorums = { phase1: 2, phase2: 2 };
@@ -150,7 +150,7 @@ describe('why a log does not go on', () => {
     };
     const other = diskOf(r1, 7);
 
-    test('those that a later slot needs are missed before it comes', () => {
+    test('a missing quorum in the next configuration is reported before its first slot', () => {
       const script = up();
       seated(script, 5, [
         [r0, diskOf(r0)],
@@ -166,7 +166,7 @@ describe('why a log does not go on', () => {
       );
     });
 
-    test('those that left are needed for the slots before', () => {
+    test('removed members are still needed for the slots before the change', () => {
       const script = up();
       seated(script, 5, [[r0, diskOf(r0)]]);
       script.exits(r1).exits(r2);
@@ -175,7 +175,7 @@ describe('why a log does not go on', () => {
       );
     });
 
-    test('where no disk is left that could help, that is said', () => {
+    test('if too many disks are lost, the reason says that the log cannot continue', () => {
       const script = up();
       seated(script, 0, [
         [r0, diskOf(r0)],
@@ -190,7 +190,7 @@ describe('why a log does not go on', () => {
     });
   });
 
-  test('a fork goes on by itself', () => {
+  test('fork() returns an independent copy', () => {
     const script = up();
     const obstacles = obstaclesIn(script.records);
     const fork = obstacles.fork();
@@ -201,7 +201,7 @@ describe('why a log does not go on', () => {
     expect(obstacles.reasonText()).toBeNull();
   });
 
-  test('the Seed names whom it waits for', () => {
+  test('during bootstrap, the reason names the replicas that r0 waits for', () => {
     const script = new LogScript();
     const before = script.records.filter(({ kind }) => kind === 'run');
     script.acts(r0, { type: 'blocked', nodes: [r1, r2] });
@@ -211,7 +211,7 @@ describe('why a log does not go on', () => {
   });
 });
 
-test('answered: each operation has its answer, and each live replica applied the same', () => {
+test('the expectation "answered" needs all answers, and all live replicas to have applied all slots', () => {
   const script = up();
   const outcome = { outcome: 'answered', withinMs: 1_000 } as const;
   const stateOf = (elapsedMs: number) => {
@@ -233,7 +233,7 @@ test('answered: each operation has its answer, and each live replica applied the
   expect(stateOf(1_000).state).toBe('held');
 });
 
-test('answered: nothing held before the replica that answered has told which slot it applied', () => {
+test('the expectation "answered" waits until the replica that answered has reported its latest slot', () => {
   const script = up();
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   script.invokes(2, 'put a 2');

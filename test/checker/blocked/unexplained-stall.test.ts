@@ -5,7 +5,7 @@ import { noFault } from '../../../src/faults/settings.js';
 import type { Verdict } from '../../../src/checker/verdict.js';
 import { LogScript, c3, r0, r1, r2 } from '../log/log-script.js';
 
-/** A log of three that served c3 once. */
+/** A log of three replicas that has answered one command of c3. */
 function up(): LogScript {
   const script = LogScript.served();
   for (const node of [r0, r1, r2, c3]) {
@@ -15,7 +15,7 @@ function up(): LogScript {
   return script;
 }
 
-/** So many seconds pass, with a report of r0 in every `everyS`. */
+/** Returns the verdict after `seconds` more seconds, in which r0 reports a step every `everyS` seconds. */
 function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
   const since = script.records.length;
   const startMs = script.records.at(-1)?.atMs ?? 0;
@@ -30,8 +30,8 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
 
 const unexplained = 'no reason was found, so this may be a bug in paxos-tui';
 
-describe('a client waits and nothing moves', () => {
-  test('with a quorum that lives on, progress is violated after 90 seconds, and not before', () => {
+describe('a client waits and nothing happens', () => {
+  test('with a running quorum, progress is violated after 100 s, but not after 80 s', () => {
     const waiting = (): LogScript => {
       const script = up().exits(r2) as LogScript;
       script.invokes(2, 'put a 2');
@@ -43,7 +43,7 @@ describe('a client waits and nothing moves', () => {
     expect(violations.map(({ property }) => property)).toEqual(['progress']);
   });
 
-  test('what is missing is named in its place', () => {
+  test('a missing quorum is given as the reason, and progress is not violated', () => {
     const script = up().exits(r1).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
@@ -51,7 +51,7 @@ describe('a client waits and nothing moves', () => {
     expect(violations).toEqual([]);
   });
 
-  test('faults of the network are named where nothing else is', () => {
+  test('network faults are given as the reason if there is no other', () => {
     const script = up();
     const rules = [{ ...noFault, types: ['slot-accepted' as const], lossRatio: 1 }];
     script.supervisor({ kind: 'faults', settings: { seed: 1, rules, groups: [] } });
@@ -61,7 +61,7 @@ describe('a client waits and nothing moves', () => {
     expect(violations).toEqual([]);
   });
 
-  test('a disk that lied may have lost what is missing, which is no fault of the program', () => {
+  test('a disk that may have lost synced data is given as the reason, and progress is not violated', () => {
     const script = up().process(r1, { type: 'disk-lies', lies: true }).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
@@ -69,13 +69,13 @@ describe('a client waits and nothing moves', () => {
     expect(violations).toEqual([]);
   });
 
-  test('a machine that slept accuses nobody', () => {
+  test('long gaps between records, as when the computer sleeps, do not violate progress', () => {
     const script = up().exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     expect(judgedAfter(script, 7200, 3600)).toMatchObject({ state: 'holds', stuck: null });
   });
 });
 
-test('where nobody waits a log may stand still', () => {
+test('an idle log does not violate progress if no client waits', () => {
   expect(judgedAfter(up().exits(r2) as LogScript, 500)).toMatchObject({ state: 'holds', stuck: null });
 });

@@ -61,7 +61,7 @@ export const sessionOf = (client: NodeId): number => 100 + client;
 export const value = (client: NodeId, sequence: number, operation: string): string =>
   formatCommand({ session: sessionOf(client), sequence, acknowledgedUpTo: 0, operation });
 
-/** A table that seats the first disk of each of these. */
+/** Returns a configuration of these members, each with its first disk. */
 export const tableOf = (
   members: readonly NodeId[],
   change: Partial<MemberConfiguration> = {},
@@ -75,7 +75,7 @@ export const tableOf = (
 export const founded = tableOf([a1, a2, a3]);
 
 export class BroadcastScript extends TraceScript {
-  /** Values by slot, as they are learned first: what honest histories follow from. */
+  /** The value that was first learned in each slot. Correct history hashes are computed from these. */
   readonly decided: string[] = [];
   readonly #printed = new Map<NodeId, number>();
   readonly #starts = new Map<NodeId, number>();
@@ -87,7 +87,7 @@ export class BroadcastScript extends TraceScript {
     for (const node of [...groups.learners, p2]) this.acts(node, { type: 'configured', configuration: founded });
   }
 
-  /** Nothing is on its disk, which is another one at each start, unless it is said. */
+  /** Starts the node. By default it has a new, empty disk at each start. */
   boots(node: NodeId, recovered: readonly PersistRecord[] = [], ownDisk: string | null = null): StepRecord {
     const incarnation = (this.#starts.get(node) ?? 0) + 1;
     this.#starts.set(node, incarnation);
@@ -100,7 +100,7 @@ export class BroadcastScript extends TraceScript {
     return record;
   }
 
-  /** p1 has the table written by those that it seats, or by these, and calls it one in force. */
+  /** p1 asks `writers` (by default all members) to persist the configuration, and then declares it active. */
   founds(table: MemberConfiguration, writers: readonly NodeId[] = table.members.map(({ node }) => node)): void {
     const probe = { configuration: table, nonce: 1 } as const;
     const asked = this.acts(p1, toGroup('acceptors', p1, { type: 'acceptor-probe', ...probe, isActive: false }));
@@ -123,7 +123,7 @@ export class BroadcastScript extends TraceScript {
     return this.acts(client, invoke, toGroup('proposers', client, message));
   }
 
-  /** Phase 1, with the promises of `from`, each with what it reports. */
+  /** Runs phase 1. `promises` lists the acceptors that promise, each with the votes that it reports. */
   leads(ballot: string, promises: readonly (readonly [NodeId, readonly Pvalue[]])[]): void {
     const leader = b(ballot).node;
     const from = slot(0);
@@ -144,7 +144,7 @@ export class BroadcastScript extends TraceScript {
     return this.acts(leader, toGroup('acceptors', leader, p2a), toGroup('learners', leader, p2a));
   }
 
-  /** Writes it down and tells proposers and learners. */
+  /** The acceptor persists its vote and sends it to the proposers and learners. */
   votes(node: NodeId, proposed: StepRecord): StepRecord {
     const sent = proposed.effects.find((effect) => effect.type === 'send' && effect.message.type === 'slot-accept');
     if (sent?.type !== 'send' || sent.message.type !== 'slot-accept') throw new RangeError('no p2a');
@@ -154,7 +154,7 @@ export class BroadcastScript extends TraceScript {
     return this.hears(node, proposed, written, toGroup('proposers', node, voted), toGroup('learners', node, voted));
   }
 
-  /** What an honest learner reports of the slot, whose lines are these unless the test says otherwise. */
+  /** Returns the effects of a learner that applies the slot. A test can pass other `lines` for it to print. */
   learned(node: NodeId, number: number, batch: string, lines: readonly string[] = linesOf(batch)): readonly Effect[] {
     this.decided[number] ??= batch;
     let history = emptyHistoryHash;
@@ -171,7 +171,7 @@ export class BroadcastScript extends TraceScript {
     return [applied, ...(lines.length === 0 ? [] : [{ type: 'chat-log', from, lines } as const])];
   }
 
-  /** Proposed at 1.p1, accepted by a1 and a2; l1 and l2 learn it from their votes, if they are to. */
+  /** The batch is proposed (by default in ballot 1.p1) and accepted by a1 and a2. `learners` learn it. */
   decides(number: number, batch: string, learners: readonly NodeId[] = groups.learners, ballot = '1.21'): StepRecord {
     const proposed = this.proposesIn(ballot, number, batch);
     const votes = [this.votes(a1, proposed), this.votes(a2, proposed)] as const;
@@ -183,7 +183,7 @@ export class BroadcastScript extends TraceScript {
     return proposed;
   }
 
-  /** The leader tells the client that all up to this number is decided. */
+  /** The leader acknowledges all values of the client up to `sequence`. */
   acknowledges(client: NodeId, sequence: number): StepRecord {
     const session = sessionOf(client);
     const sent = this.acts(
@@ -193,14 +193,14 @@ export class BroadcastScript extends TraceScript {
     return this.hears(client, sent, { type: 'respond', session, sequence, result: '' });
   }
 
-  /** What a node does and cannot report any more: to be used before it exits. */
+  /** Adds a step whose record is lost, as when the node is killed. Call it before `exits`. */
   untold(node: NodeId, ...effects: Effect[]): StepRecord {
     const record = this.acts(node, ...effects);
     this.records.pop();
     return record;
   }
 
-  /** Both clients submit a 7, decided in slots 0 and 1 and learned by both, and are told so. */
+  /** Both clients submit 7. The values are decided in slots 0 and 1, learned by both learners, and acknowledged. */
   static served(): BroadcastScript {
     const script = new BroadcastScript();
     script.leads('1.21', [
@@ -215,7 +215,7 @@ export class BroadcastScript extends TraceScript {
     return script;
   }
 
-  /** As told at a level. The end closes it. */
+  /** Returns the records at the given trace level, followed by an end record. */
   told(level: TraceLevel = 'steps'): readonly TraceRecord[] {
     const sequence = this.records.filter(({ node }) => node === null).length;
     const atMs = (this.records.at(-1)?.atMs ?? 0) + 1;

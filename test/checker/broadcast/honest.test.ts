@@ -5,7 +5,7 @@ import { a1, a3, BroadcastScript, c1, c2, l1, l2, p2, sessionOf, slot, value } f
 import { both, judged, report, seven, waits, x, y } from './violation.js';
 
 const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] = [
-  ['as it is', () => {}],
+  ['without further steps', () => {}],
   [
     'with several values in one slot',
     (script) => {
@@ -24,7 +24,7 @@ const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] =
     },
   ],
   [
-    'where a learner restarts and prints all anew',
+    'where a learner restarts and prints all lines again',
     (script) => {
       script.exits(l2, { signal: 'SIGTERM', code: 0 });
       script.exits(l2);
@@ -54,7 +54,7 @@ const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] =
     },
   ],
   [
-    'where another leader reports what was decided and proposes it again',
+    'where a new leader proposes the decided values again',
     (script) => {
       const reports = [report(0, seven), report(1, value(c2, 1, '7'))];
       script.leads('2.22', [
@@ -66,7 +66,7 @@ const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] =
     },
   ],
   [
-    'where an acceptor reports a decision that it was told and never accepted',
+    'where an acceptor reports a decided value that it never accepted',
     (script) =>
       script.leads('2.22', [
         [a3, [report(0, seven), report(1, value(c2, 1, '7'))]],
@@ -74,7 +74,7 @@ const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] =
       ]),
   ],
   [
-    'where an acceptor is killed and comes back without a seat',
+    'where an acceptor is killed and restarts with a new disk, so it is not a member',
     (script) => {
       script.exits(a3);
       script.boots(a3);
@@ -85,7 +85,7 @@ const sound: readonly (readonly [string, (script: BroadcastScript) => void])[] =
   ],
 ];
 
-describe('an honest trace holds', () => {
+describe('a correct trace has no violation', () => {
   for (const level of both) {
     test.each(sound)(`at level ${level}, %s`, (_, goesOn) => {
       const script = BroadcastScript.served();
@@ -95,8 +95,8 @@ describe('an honest trace holds', () => {
   }
 });
 
-describe('unknown, and neither red nor green, is', () => {
-  test('a value whose client was killed before it told', () => {
+describe('the checker cannot verify', () => {
+  test('a value whose client was killed before it reported the submission', () => {
     const script = BroadcastScript.served();
     const session = sessionOf(c1);
     script.untold(c1, { type: 'invoke', session, sequence: 2, operation: 'x' });
@@ -110,9 +110,9 @@ describe('unknown, and neither red nor green, is', () => {
   });
 
   test.each([
-    ['and goes on with the line that is next', 3, []],
-    ['but not that it leaves lines out from then on', 7, ['all-learned']],
-  ])('what a learner printed that ran before anybody watched, %s', (_, from, found) => {
+    ['and accepts that it continues with the next line', 3, []],
+    ['but catches lines that it skips afterwards', 7, ['all-learned']],
+  ])('what a learner printed before the dashboard attached, %s', (_, from, found) => {
     const script = BroadcastScript.served();
     script.exits(l2);
     script.boots(l2);
@@ -133,7 +133,7 @@ describe('unknown, and neither red nor green, is', () => {
     expect(verdict.found.map(({ property }) => property)).toEqual(found);
   });
 
-  test('a decision that rests on the lost vote of a killed acceptor', () => {
+  test('a decision that needs the unreported vote of a killed acceptor', () => {
     const script = BroadcastScript.served();
     script.submits(c1, 2, 'x');
     const proposed = script.proposesIn('1.21', 2, x);
@@ -144,7 +144,7 @@ describe('unknown, and neither red nor green, is', () => {
   });
 });
 
-test('whoever lags behind while something stands in the way is not charged', () => {
+test('a lagging learner is not a violation while a fault is active', () => {
   const script = BroadcastScript.served();
   script.submits(c1, 2, 'x');
   script.decides(2, x, [l1]);

@@ -12,7 +12,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'validity',
-    rule: 'a value was changed on its way',
+    rule: 'the decided value differs from the submitted one',
     levels: steps,
     text: 'slot 2 contains "x", but the client submitted "z"',
     breaks: (script) => {
@@ -22,21 +22,21 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'executed-once',
-    rule: 'a learner prints a value again that was decided twice',
+    rule: 'a value was decided twice, and a learner prints it twice',
     levels: steps,
     text: 'l1 printed 3 lines, but should have printed 2 for the slots below 3',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
     property: 'executed-once',
-    rule: 'a learner prints a line again that it had printed',
+    rule: 'a learner repeats a line that it had printed',
     levels: steps,
     text: 'l1 prints line 1 again, although it had already printed 2 lines',
     breaks: (script) => script.acts(l1, { type: 'chat-log', from: 0, lines: ['7'] }),
   },
   {
     property: 'executed-once',
-    rule: 'a learner prints another line than the log has there',
+    rule: 'a learner prints a line that differs from the log',
     levels: steps,
     text: 'l1 printed "7" as line 3, but according to the log that line is "x"',
     breaks: (script) => {
@@ -47,7 +47,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'acknowledged-not-lost',
-    rule: 'a client is told that its value is decided, and it is not',
+    rule: 'a value is acknowledged although it is not decided',
     levels: steps,
     text: 'c1 was told that "x" is decided, but no slot of the log contains this value',
     breaks: (script) => {
@@ -58,7 +58,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'same-order',
-    rule: 'two learners print two lines in another order',
+    rule: 'two learners print two lines in different orders',
     levels: steps,
     text: 'l2 printed "y" as line 3, but l1 printed "x"',
     breaks: (script) => {
@@ -70,7 +70,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'only-proposed',
-    rule: 'a learner prints what nobody submitted',
+    rule: 'a learner prints a value that no client submitted',
     levels: steps,
     text: 'l2 printed "q" as line 3, but no client submitted this value',
     breaks: (script) => {
@@ -81,7 +81,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'all-learned',
-    rule: 'a learner leaves a value of a slot out',
+    rule: 'a learner skips a value of a slot',
     levels: steps,
     text: 'l2 printed 2 lines, but should have printed 3 for the slots below 3: it skipped "x" in slot 2',
     breaks: (script) => {
@@ -92,7 +92,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'all-learned',
-    rule: 'a late learner never catches up, though nothing stands in the way',
+    rule: 'a lagging learner never catches up, although there are no faults',
     levels: steps,
     text: 'l2 printed only 2 of 3 lines, although there were no faults for 30 s',
     breaks: (script) => {
@@ -104,7 +104,7 @@ export const learnedViolations: readonly Case[] = [
   },
   {
     property: 'progress',
-    rule: 'a client waits for ever',
+    rule: 'a client never gets an answer',
     levels: steps,
     text: 'c1 still waits for the answer to x, although there were no faults for 30 s',
     breaks: (script) => {

@@ -20,7 +20,7 @@ import {
 } from './broadcast-script.js';
 import { both, type Case, report, seven, steps, x, y } from './violation.js';
 
-/** Votes of a2 and a3 alone, in another ballot of p2. */
+/** Makes a2 and a3 accept the batch in ballot 2.p2, after promises that report no votes. */
 function chosenElsewhere(script: BroadcastScript, number: number, batch: string): void {
   script.leads('2.22', [
     [a2, []],
@@ -40,7 +40,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'agreement',
-    rule: 'a learner learns another value than the chosen one',
+    rule: 'a learner learns a value other than the chosen one',
     levels: both,
     breaks: (script) => {
       script.submits(c1, 2, 'x');
@@ -51,7 +51,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'total-order',
-    rule: 'a learner leaves a slot out',
+    rule: 'a learner skips a slot',
     levels: both,
     text: 'l1 applies slot 3, but should apply slot 2 next',
     breaks: (script) => {
@@ -74,7 +74,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'applied-is-prefix',
-    rule: 'a learner has another history below it',
+    rule: 'a learner reports a different history hash',
     levels: both,
     breaks: (script) => {
       const [applied] = script.learned(l2, 1, value(c2, 1, '7'));
@@ -83,7 +83,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'an acceptor votes that no table seats: it is wiped and has another disk',
+    rule: 'a wiped acceptor votes, although its new disk is not a member',
     levels: both,
     text: ' for slot 2 in ballot 1.p1, but it was never made a member with its current disk',
     breaks: (script) => {
@@ -95,7 +95,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'a second run is founded beside the first one',
+    rule: 'a learner reports two different configurations with the same number',
     levels: both,
     breaks: (script) =>
       script.acts(
@@ -109,14 +109,14 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'a table is taken for one in force before a quorum of those that it seats wrote it down',
+    rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text: 'configuration 1 is used although a1, a2 and a3 had not stored it',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {
     property: 'membership',
-    rule: 'an extension takes a seat away',
+    rule: 'a new configuration drops a member',
     levels: both,
     text:
       'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
@@ -125,7 +125,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'an extension gives a seat to another disk',
+    rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
       'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
@@ -137,14 +137,14 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'quorums are counted of those that happened to be there',
+    rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
     text: 'its quorums need 1 promise and 1 vote, but each must be a majority of 3 acceptors',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
     property: 'membership',
-    rule: 'an acceptor writes down the table of another run',
+    rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
     text: 'a1 replaces configuration 0 with configuration 1, which lacks a2 and a3',
     breaks: (script) => {
@@ -154,7 +154,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'promise-monotone',
-    rule: 'an acceptor writes a lower promise down',
+    rule: 'an acceptor persists a lower promise after a higher one',
     levels: both,
     breaks: (script) => {
       script.acts(a3, persist({ type: 'log-promised', ballot: b('5.21') }));
@@ -173,7 +173,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'accept-respects-promise',
-    rule: 'an acceptor votes for what it did not accept',
+    rule: 'an acceptor sends a vote that it did not persist',
     levels: steps,
     text: 'a3 announces that it accepted ballot 1.p1 in slot 2, but has not stored this vote on its disk',
     breaks: (script) => {
@@ -186,7 +186,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'accept-respects-promise',
-    rule: 'an acceptor votes for another value than it accepted',
+    rule: 'an acceptor sends a vote for a value other than the one it persisted',
     levels: steps,
     breaks: (script) => {
       const vote = { type: 'broadcast-accepted', ballot: b('1.21'), first: slot(0), digests: [1] } as const;
@@ -195,7 +195,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'votes-kept',
-    rule: 'an acceptor comes back with its disk and without its vote',
+    rule: 'an acceptor restarts with the same disk, but without its vote',
     levels: steps,
     text: 'a1 restarted and forgot that it accepted "7" for slot 0 in ballot 1.p1',
     breaks: (script) => {
@@ -205,7 +205,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'one-value-per-ballot',
-    rule: 'a leader proposes another value when it sends again',
+    rule: 'a leader proposes a different value when it resends',
     levels: both,
     breaks: (script) => {
       script.submits(c1, 2, 'x');
@@ -215,7 +215,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a leader overlooks what promises report',
+    rule: 'a leader ignores the votes that promises report',
     levels: steps,
     text: 'p2 proposes "x" for slot 0 in ballot 2.p2, but either it has too few promises or they require another value',
     breaks: (script) => {
@@ -229,7 +229,7 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a promise hides what its acceptor accepted',
+    rule: 'a promise omits a vote of its acceptor',
     levels: steps,
     text: 'a2 accepted "7" for slot 0 in ballot 1.p1, but fails to report this in its promise for ballot 2.p2',
     breaks: (script) =>
@@ -240,14 +240,14 @@ export const logViolations: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a leader counts one promise for a quorum',
+    rule: 'a leader treats one promise as a quorum',
     levels: both,
     text: 'p2 leads in ballot 2.p2 (from slot 0 on) with only 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {
     property: 'learned-means-chosen',
-    rule: 'a learner learns what one acceptor accepted',
+    rule: 'a learner learns a value that only one acceptor accepted',
     levels: both,
     text: ' in slot 2, but only 1 member accepted it, and a quorum needs 2',
     breaks: (script) => {

@@ -19,10 +19,10 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** A kill took what both ends of a vote or of a submission would have told. */
+/** Reasons for an unknown verdict that are expected if kills lost both records of a vote or a submission. */
 const isLost = /the recording does not show|may have voted in steps that are missing|since it follows from steps of/;
 
-test('random schedules hold at both levels, in other orders, and with the tails lost that kills take along', () => {
+test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', () => {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const { records } = runSchedule(seed).cluster;
     const random = seededRandom(hashNumbers(seed, 1));
@@ -44,12 +44,12 @@ test('random schedules hold at both levels, in other orders, and with the tails 
 
 type Spoil = (lines: readonly string[]) => readonly string[];
 const spoils: readonly (readonly [string, Spoil])[] = [
-  ['leaves its last line out', (lines) => lines.slice(0, -1)],
+  ['omits its last line', (lines) => lines.slice(0, -1)],
   ['prints its last line twice', (lines) => [...lines, lines.at(-1) ?? '']],
-  ['prints what nobody submitted', (lines) => [...lines.slice(0, -1), 'nobody']],
+  ['prints a value that no client submitted', (lines) => [...lines.slice(0, -1), 'nobody']],
 ];
 
-test.each(spoils)('a learner that %s in the midst of a simulated run is seen', (_, spoil) => {
+test.each(spoils)('a learner that %s in the middle of a simulated run is caught', (_, spoil) => {
   const { records } = runSchedule(1).cluster;
   const printed = records.flatMap((record, index) =>
     record.kind === 'step' && record.effects.some(({ type }) => type === 'chat-log') ? [index] : [],

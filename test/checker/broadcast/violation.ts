@@ -23,7 +23,7 @@ export function report(number: number, text: string) {
   return { slot: slot(number), proposal: { ballot: b('1.21'), value: text } };
 }
 
-/** Nothing happens but that a proposer's timer runs out. */
+/** Lets `forMs` milliseconds pass, in which only a timer of p1 fires. */
 export function waits(script: BroadcastScript, forMs: number): void {
   const from = script.records.at(-1)?.atMs ?? 0;
   for (let passed = 0; passed < forMs; passed += 500) {

@@ -9,10 +9,10 @@ import { both, judged } from './violation.js';
 
 const cases = [...logViolations, ...learnedViolations];
 
-describe('rejected is', () => {
+describe('violations of an atomic broadcast', () => {
   for (const level of both) {
     const ofLevel = cases.filter(({ levels }) => levels.includes(level));
-    test.each(ofLevel)(`at level ${level} by $property: $rule`, ({ property, text, breaks }) => {
+    test.each(ofLevel)(`$property is violated at level ${level}: $rule`, ({ property, text, breaks }) => {
       const script = BroadcastScript.served();
       breaks(script);
       const { state, found } = judged(script, level);
@@ -22,11 +22,11 @@ describe('rejected is', () => {
     });
   }
 
-  test('something by each property', () => {
+  test('every property has a trace that violates it', () => {
     expect(new Set(cases.map(({ property }) => property))).toEqual(new Set(broadcastPropertyNames));
   });
 
-  test('nothing at level decisions that only steps show', () => {
+  test('properties that need level steps are not checked at level decisions', () => {
     const { checked, notChecked } = verdictOf(BroadcastScript.served().told('decisions'));
     expect(notChecked).toEqual(
       expect.arrayContaining(['validity', 'executed-once', 'same-order', 'only-proposed', 'all-learned']),

@@ -35,7 +35,7 @@ const sentencesOf = ({ records }: TraceScript): readonly string[][] =>
     .certificatesOf(decree)
     .map((each) => certificateParts(each, small).flatMap(({ sentences }) => sentences));
 
-/** p0's 1.0 = x is accepted by `holders` alone; then p1 prepares 2.1 with y and hears a3 and a4. */
+/** Only `holders` accept 1.0 = x from p0. Also returns the votes that a3 and a4 will report in their promises. */
 function interrupted(...holders: readonly NodeId[]): {
   script: TraceScript;
   reports: Parameters<typeof promisesOf>[1];
@@ -58,10 +58,10 @@ function promisesOf(
   return script.promises(a4, prepared, '2.1', second);
 }
 
-describe('a value that met no rival', () => {
+describe('the certificate of an uncontested value', () => {
   const [certificate] = certify(TraceScript.decided().records).certificatesOf(decree);
 
-  test('has its quorum, what each had promised, and one free ballot', () => {
+  test('lists the quorum, the promise of each voter, and one ballot that was free to propose', () => {
     expect(certificate).toMatchObject({
       decree,
       proposal: proposal('1.0', 'x'),
@@ -81,7 +81,7 @@ describe('a value that met no rival', () => {
     ]);
   });
 
-  test('is told in plain sentences', () => {
+  test('is formatted as plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
         'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
@@ -98,7 +98,7 @@ describe('a value that met no rival', () => {
   });
 });
 
-describe('a value that was adopted', () => {
+describe('the certificate of an adopted value', () => {
   function adopted(): TraceScript {
     const { script, reports } = interrupted(a3);
     const proposed = script.proposes(promisesOf(script, reports), '2.1', 'x', '1.0');
@@ -107,7 +107,7 @@ describe('a value that was adopted', () => {
     return script;
   }
 
-  test('leads ballot by ballot back to its client, not to the one of the adopting proposer', () => {
+  test('follows the ballots back to the original request, not to the request of the adopting proposer', () => {
     const [certificate] = certify(adopted().records).certificatesOf(decree);
     expect(certificate?.chain).toMatchObject([
       {
@@ -120,7 +120,7 @@ describe('a value that was adopted', () => {
     expect(certificate?.request).toMatchObject({ client: c6, proposer: p0, value: 'x' });
   });
 
-  test('names the report that forced it', () => {
+  test('names the reported vote that forced the proposer to adopt it', () => {
     expect(sentencesOf(adopted())[0]).toEqual(
       expect.arrayContaining([
         expect.stringMatching(
@@ -132,7 +132,7 @@ describe('a value that was adopted', () => {
     );
   });
 
-  test('is explained in the first ballot that had a quorum, though a later one was counted', () => {
+  test('explains the first ballot with a quorum, even if the learner counted a later one', () => {
     const { script } = interrupted(a2, a3);
     const first = script.proposes(promisesOf(script, [proposal('1.0', 'x'), null]), '2.1', 'x', '1.0');
     script.accepts(a4, first, '2.1', 'x');
@@ -142,13 +142,13 @@ describe('a value that was adopted', () => {
     const votes = [script.accepts(a3, last, '3.0', 'x'), script.accepts(a4, last, '3.0', 'x')];
     script.counts(l5, votes, 'decide', '3.0', 'x');
     const [certificate] = certify(script.records).certificatesOf(decree);
-    // It was chosen long before anybody counted: a2 and a3 hold 1.0, so that is the ballot to explain.
+    // The value was chosen when a2 and a3 accepted 1.0, before any node counted votes. So 1.0 is explained.
     expect(certificate?.proposal).toEqual(proposal('1.0', 'x'));
     expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('1.0')]);
   });
 });
 
-test('a chain of three ballots keeps the lower reports that did not count', () => {
+test('a chain of three ballots also shows the lower reported votes that were not adopted', () => {
   const { script } = interrupted(a3);
   const first = script.proposes(promisesOf(script, [proposal('1.0', 'x'), null]), '2.1', 'x', '1.0');
   script.accepts(a4, first, '2.1', 'x');
@@ -164,8 +164,8 @@ test('a chain of three ballots keeps the lower reports that did not count', () =
   );
 });
 
-describe('what is wrong or missing is shown as it is', () => {
-  test('two decided values have two certificates, and the vote that was forbidden says so', () => {
+describe('certificates of broken or incomplete runs', () => {
+  test('two decided values have two certificates, and the vote that broke a promise is marked', () => {
     const { script } = interrupted(a2);
     const rival = script.proposes(promisesOf(script, [null, null]), '2.1', 'y', null);
     const good = [script.accepts(a3, rival, '2.1', 'y'), script.accepts(a4, rival, '2.1', 'y')];
@@ -184,7 +184,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('a decision without a quorum is no choice', () => {
+  test('a decision without a quorum is not described as chosen', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
@@ -193,7 +193,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('a value from nowhere has no client', () => {
+  test('the certificate says so if the proposal and the client are missing from the recording', () => {
     const script = new TraceScript();
     script.acts(l5, { type: 'decide', decree, proposal: proposal('4.1', 'z'), counted: true });
     expect(sentencesOf(script)[0]).toEqual(
@@ -204,7 +204,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('a vote whose own report was lost with its process rests on who received it', () => {
+  test('a vote whose record was lost with its process is inferred from the node that received it', () => {
     const script = TraceScript.decided();
     const lost = script.records.filter((record) => record.node !== a3 || record.sequence === 0);
     const ended = new TraceScript().exits(a3).records[1];
@@ -217,7 +217,7 @@ describe('what is wrong or missing is shown as it is', () => {
     expect(certificate?.votes.find(({ acceptor }) => acceptor === a3)).toMatchObject({ promised: null, heardBy: p0 });
   });
 
-  test('a vote that a crash kept from being told is not dated with the restart', () => {
+  test('a vote that is only found on disk after a crash does not get the time of the restart', () => {
     const { script } = interrupted(a2);
     script.exits(a3);
     script.restarts(a3, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
@@ -229,7 +229,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('an undecided decree has no certificate, but progress', () => {
+  test('an undecided decree has no certificate, but a sentence about its progress', () => {
     const { script } = interrupted(a2);
     const certifier = certify(script.records);
     expect(certifier.certificatesOf(decree)).toEqual([]);
@@ -243,7 +243,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('a value that a quorum accepted is chosen before anybody knows it', () => {
+  test('a value that a quorum accepted is described as chosen before any node knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
       'the highest ballot is 1.p0, and 2 of 3 acceptors accepted its value x; so the value is chosen, ' +
@@ -251,7 +251,7 @@ describe('what is wrong or missing is shown as it is', () => {
     );
   });
 
-  test('of very many decrees the latest are remembered, and the one that was asked for', () => {
+  test('with many decrees, only the latest ones and the requested one are kept', () => {
     const script = TraceScript.decided();
     const known = { proposal: proposal('1.0', 'x'), counted: true };
     for (let later = 1; later <= 600; later++)

@@ -1,3 +1,4 @@
+/** The certificate of a slot in a replicated log. */
 import { expect, test } from 'vitest';
 import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
 import { certificateLines } from '../../../src/checker/certificate/certificate-sentences.js';
@@ -12,7 +13,7 @@ function linesFor(script: LogScript, number: number): readonly string[] {
   return certifier.certificatesOf(slot(number)).flatMap((each) => certificateLines(each, run.preset.configuration));
 }
 
-test('a slot that a second leader adopted is followed back to the client of its command', () => {
+test('a command that a second leader adopted is traced back to its client', () => {
   const script = LogScript.served();
   script.invokes(2, 'put a 2');
   const left = script.proposesLog('1.0', 1, [command(2, 'put a 2')]);
@@ -47,7 +48,7 @@ test('a slot that a second leader adopted is followed back to the client of its 
   ]);
 });
 
-test('a slot without a decision says how far it came', () => {
+test('an undecided slot has no certificate, but reports its ballot and votes', () => {
   const script = LogScript.served();
   const certifier = new DecisionCertifier(null);
   script.acceptsLog(r0, script.proposesLog('1.0', 3, ['']));

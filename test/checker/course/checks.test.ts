@@ -26,7 +26,7 @@ const failed = (checks: ReturnType<typeof judge>) =>
     checks.filter(({ state }) => state === 'Failed').map(({ name, findings }) => [name, findings.map((f) => f.text)]),
   );
 
-test('two files that hold each value as often as proposed, in one order, pass', () => {
+test('two files pass if they have the same order, and each value as often as it was proposed', () => {
   const checks = judge({ learn1: lines(...whole), learn2: lines(...whole) });
   expect(checks.map(({ number, name, state }) => ({ number, name, state }))).toEqual([
     { number: 1, name: 'same-order', state: 'OK' },
@@ -52,7 +52,7 @@ const controls: readonly Control[] = [
     found: { 'same-order': ['line 2: learn1 has "7", learn2 has "41"; lines 2 and 3 are swapped'] },
   },
   {
-    what: 'another order at one learner',
+    what: 'a different order at one learner',
     learn2: lines('5', '41', '5', '7', '300', '7', '12'),
     found: {
       'same-order': [
@@ -73,7 +73,7 @@ const controls: readonly Control[] = [
     },
   },
   {
-    what: 'a duplicate at both learners, which the course does not see',
+    what: "a duplicate at both learners, which the course's own checks miss",
     learn1: lines(...whole, '5'),
     learn2: lines(...whole, '5'),
     found: {
@@ -84,7 +84,7 @@ const controls: readonly Control[] = [
     },
   },
   {
-    what: 'equal values of two clients taken for one, which the course does not see',
+    what: "equal values of two clients that are learned only once, which the course's own checks miss",
     learn1: lines('5', '7', '41', '5', '300', '12'),
     learn2: lines('5', '7', '41', '5', '300', '12'),
     found: {
@@ -128,7 +128,7 @@ const controls: readonly Control[] = [
     },
   },
   {
-    what: 'a gap that was left out',
+    what: 'a skipped value',
     learn2: lines('5', '7', '5', '300', '7', '12'),
     found: {
       'same-order': [
@@ -151,7 +151,7 @@ const controls: readonly Control[] = [
     },
   },
   {
-    what: 'a last line that is torn in the midst of a value',
+    what: 'a last line that is cut off in the middle of a value',
     learn2: `${lines(...whole.slice(0, 6))}1`,
     found: {
       'same-order': ['line 7: learn1 has "12", learn2 has "1"; that line of learn2 is incomplete'],
@@ -162,7 +162,7 @@ const controls: readonly Control[] = [
     },
   },
   {
-    what: 'a last line without its end',
+    what: 'a last line without a line break',
     learn2: whole.join('\n'),
     found: {
       'same-order': ['line 7: learn1 ends with a line break, but learn2 does not'],
@@ -171,7 +171,7 @@ const controls: readonly Control[] = [
   },
 ];
 
-describe('fails, with the line, on', () => {
+describe('the checks fail and name the line for', () => {
   test.each(controls)('$what', ({ learn1 = lines(...whole), learn2, found }) => {
     const checks = judge({ learn1, learn2 });
     expect(failed(checks)).toEqual(found);
@@ -182,13 +182,13 @@ describe('fails, with the line, on', () => {
 describe('with one acceptor of three', () => {
   const one = { running: 1, max: 3 };
 
-  test('empty files pass, and check 3 fails as it must', () => {
+  test('empty files pass, and check 3 is expected to fail', () => {
     const checks = judge({ learn1: '', learn2: '' }, one);
     expect(failed(checks)).toEqual({ 'all-learned': [] });
     expect(hasPassed(checks)).toBe(true);
   });
 
-  test('a learner that learned is named', () => {
+  test('a learner that learned any value is reported', () => {
     const checks = judge({ learn1: '', learn2: lines('7', '5') }, one);
     expect(failed(checks)['nothing-learned']).toEqual([
       'learn2, line 1: "7" was learned with only 1 of 3 acceptors running; the file has 1 more value',
@@ -196,21 +196,21 @@ describe('with one acceptor of three', () => {
     expect(hasPassed(checks)).toBe(false);
   });
 
-  test('the right values in the right order fail, too: who learned them did not ask a quorum', () => {
+  test('even correct values in the correct order fail, since no quorum can have chosen them', () => {
     const checks = judge({ learn1: lines(...whole), learn2: lines(...whole) }, one);
     expect(checks.slice(0, 3).map(({ state }) => state)).toEqual(['OK', 'OK', 'OK']);
     expect(hasPassed(checks)).toBe(false);
   });
 
-  test('of two acceptors of three everything is asked, of two of four nothing may be learned', () => {
+  test('the check nothing-learned applies with 2 of 4 acceptors running, but not with 2 of 3', () => {
     const names = (running: number, max: number) => judge({ learn1: '' }, { running, max }).map(({ name }) => name);
     expect(names(2, 3)).not.toContain('nothing-learned');
     expect(names(2, 4)).toContain('nothing-learned');
   });
 });
 
-describe('files of any kind', () => {
-  test('one learner has nobody to be compared with', () => {
+describe('unusual files', () => {
+  test('the order is not checked if there is only one learner', () => {
     const [sameOrder, ...others] = judge({ learn1: lines(...whole) });
     expect(sameOrder?.state).toBe('not asked');
     expect(others.map(({ state }) => state)).toEqual(['OK', 'OK', 'OK', 'OK']);
@@ -222,7 +222,7 @@ describe('files of any kind', () => {
     expect(checks[0]?.findings.map(({ file, line }) => ({ file, line }))).toEqual([{ file: 'learn3', line: 7 }]);
   });
 
-  test('an empty line is a value, and carriage returns are part of theirs', () => {
+  test('an empty line is a value, and a carriage return is part of its value', () => {
     expect(failed(judge({ learn1: '\n\n' }, undefined, { prop1: '\n\n' }))).toEqual({});
     expect(failed(judge({ learn1: '5\r\n' }, undefined, { prop1: '5\n' }))['only-proposed']).toEqual([
       'learn1, line 1: "5\\x0d" was never proposed',
@@ -243,20 +243,20 @@ describe('files of any kind', () => {
     ]);
   });
 
-  test('bytes that are no UTF-8 are shown one by one', () => {
+  test('bytes that are not UTF-8 are escaped one by one', () => {
     expect(failed(judge({ learn1: '\u00ff\u0000a\n' }, undefined, { prop1: '' }))['only-proposed']).toEqual([
       'learn1, line 1: "\\xff\\x00a" was never proposed',
     ]);
   });
 
-  test('of a million wrong lines the first ones are told and all are counted', () => {
+  test('with a million wrong lines, the first 8 are listed and all are counted', () => {
     const [, onlyProposed] = judge({ learn1: '1\n'.repeat(1_000_000) }, undefined, { prop1: '' });
     expect(onlyProposed?.findings).toHaveLength(8);
     expect(onlyProposed?.findingCount).toBe(1_000_000);
   });
 });
 
-test('whatever single line is changed, added or left out is found, and nothing else ever is', () => {
+test('any single changed, added or removed line is found, and unchanged files pass', () => {
   const value = fc.integer({ min: 0, max: 20 }).map(String);
   const spoilt = fc.record({ at: fc.nat(), how: fc.constantFrom('change', 'add', 'leave out', 'nothing'), value });
   fc.assert(

@@ -16,7 +16,7 @@ test.each([
   expect(fileFormatDifferences([parseValueFile('learn1', bytes), proposed])).toEqual([expect.stringMatching(sentence)]);
 });
 
-test('a way that all files share, or a file without values, is no cause', () => {
+test('no difference is reported if all files with values have the same format', () => {
   const windows = (name: string) => parseValueFile(name, '5\r\n7\r\n');
   expect(fileFormatDifferences([windows('learn1'), windows('prop1'), parseValueFile('learn2', '')])).toEqual([]);
   expect(fileFormatDifferences([parseValueFile('learn1', '7\n'), proposed])).toEqual([]);

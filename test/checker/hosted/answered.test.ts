@@ -26,10 +26,10 @@ function expectationOf(exchanges: readonly Exchange[], events: Events = [], avai
 }
 
 test.each<[string, readonly Exchange[], string]>([
-  ['all is answered', Array.from({ length: 398 }, () => [echo, answer]), 'all 398 requests were answered'],
-  ['nothing was asked', [], 'no request was sent'],
+  ['all requests are answered', Array.from({ length: 398 }, () => [echo, answer]), 'all 398 requests were answered'],
+  ['no request was sent', [], 'no request was sent'],
   [
-    'some leave the work to others',
+    'one node refuses its final request, but the other answers',
     [
       [last, answer],
       [last, refusal],
@@ -37,7 +37,7 @@ test.each<[string, readonly Exchange[], string]>([
     '1 of 2 requests succeeded, 1 got an error',
   ],
   [
-    'a node was away, and is back in the end',
+    'a node was down, but answers at the end',
     [
       [echo, answer],
       [echo, absence, 'byHost'],
@@ -48,20 +48,20 @@ test.each<[string, readonly Exchange[], string]>([
     ],
     '3 of 6 requests succeeded, 2 went to a node that was down, 1 got no answer',
   ],
-])('it holds where %s', (_name, exchanges, text) => {
+])('the expectation holds if %s', (_name, exchanges, text) => {
   expect(expectationOf(exchanges, [[0, { ...exit, expected: true }]])).toEqual({ state: 'held', text });
 });
 
 test.each<[string, readonly Exchange[], Events, RegExp]>([
-  ['nobody does what is asked', [[echo, refusal]], [], /^0 of 1 request succeeded, 1 got an error/],
+  ['no request succeeds', [[echo, refusal]], [], /^0 of 1 request succeeded, 1 got an error/],
   [
-    'a program ended by itself',
+    'a program exited unexpectedly',
     [[echo, answer]],
     [[1, { ...exit, expected: false }]],
     /^n2 ended by itself: exit 1: IndexError; the only request was answered$/,
   ],
   [
-    'a node never comes back',
+    'a node does not answer its final request',
     [
       [last, answer],
       [last, silence, 'byHost'],
@@ -70,7 +70,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
     /^n2 no longer answers, although all faults have ended; 1 of/,
   ],
   [
-    'nobody gets to work again',
+    'all nodes refuse their final requests',
     [
       [echo, answer],
       [last, refusal],
@@ -79,7 +79,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
     [],
     /^all nodes refuse requests, although all faults have ended; 1 of/,
   ],
-])('it does not hold where %s', (_name, exchanges, events, text) => {
+])('the expectation fails if %s', (_name, exchanges, events, text) => {
   expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });
 });
 
@@ -87,7 +87,7 @@ test.each([
   [1, 'failed', 'expected all requests to succeed despite the faults; 2 of 3 requests succeeded'],
   [0.7, 'failed', 'expected 70 % of the requests to succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
-])('with a wish for %d of all answers it has %s', (availability, state, text) => {
+])('with a required availability of %d, the expectation has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [
     [echo, answer],
     [echo, silence, 'byHost'],

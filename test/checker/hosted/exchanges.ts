@@ -5,10 +5,10 @@ import { recordingLine } from '../../../src/schema/released-names.js';
 import { parseTraceRecord } from '../../../src/schema/trace-parser.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 
-/** `byHost`: no program answered, so the host did. */
+/** A request and its answer. `byHost` means that the program did not answer, so the host created the answer. */
 export type Exchange = readonly [request: object, answer: object | null, who?: 'byHost'];
 
-/** Client c1 asks n1 and c2 asks n2; a request without an answer stays open. `events` are of processes, by node. */
+/** Client c1 asks n1, and c2 asks n2. A request with a null answer stays pending. `events` are process events. */
 export function traceOf(
   workload: HostedWorkloadName,
   exchanges: readonly Exchange[],

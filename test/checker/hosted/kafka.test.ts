@@ -31,7 +31,7 @@ const nothing: Exchange = [
   { type: 'poll_ok', msgs: {} },
 ];
 
-describe('right answers', () => {
+describe('correct answers', () => {
   test.each<[string, readonly Exchange[]]>([
     [
       'gaps between offsets',
@@ -44,16 +44,16 @@ describe('right answers', () => {
         ]),
       ],
     ],
-    ['the latest messages are not there yet', [send(1, 0), send(2, 1), poll(0, [[0, 1]]), poll(0, null)]],
+    ['a poll omits the latest messages', [send(1, 0), send(2, 1), poll(0, [[0, 1]]), poll(0, null)]],
     ['a message that was never acknowledged', [[{ type: 'send', key: 'k', msg: 1 }, null], poll(0, [[3, 1]])]],
-    ['a committed offset that nobody has committed yet', [committed(null), commit(4), committed(null)]],
+    ['no committed offset is returned, before or after a commit', [committed(null), commit(4), committed(null)]],
     ['a client that is behind commits a lower offset', [commit(4), commit(2), committed(2)]],
-    ['the same, and the higher offset stays', [commit(4), commit(2), committed(4)]],
+    ['a lower offset is committed, and the higher offset stays', [commit(4), commit(2), committed(4)]],
     ['a lower commit without an answer', [commit(4), commit(2, false), committed(2)]],
     ['a lower committed offset than before', [commit(2), nothing, commit(4), nothing, committed(2)]],
     ['a committed offset that is forgotten', [commit(4), nothing, committed(null)]],
     ['the next offset in place of the committed one', [commit(4), committed(5)]],
-    ['0 where nobody has committed', [committed(0)]],
+    ['offset 0 before any commit', [committed(0)]],
   ])('%s', (_name, exchanges) => {
     expect(violationsOf(exchanges)).toEqual([]);
   });

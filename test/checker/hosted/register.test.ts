@@ -1,3 +1,4 @@
+/** The linearizability check of `lin-kv`: example histories, counterexamples, and comparisons with brute force. */
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
@@ -13,14 +14,15 @@ import {
   counterexampleSummary,
 } from '../../../src/checker/hosted/register-checker.js';
 
-/** The long run compares so many times as many random histories. */
+/** The long test run multiplies the number of random histories by this factor. */
 const times = process.env.PAXOS_TUI_LONG === undefined ? 1 : 20;
 
 const label = (node: NodeId): string => `c${node}`;
 
 /**
- * One operation a word, each with the places of its call and its answer: "1w4@1-2" is client 1 writing 4, "2r4@3-4"
- * reading it, "2r-" finding nothing, "1c4>5" changing it, "1x4>5" failing to. Without an end it was never answered.
+ * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
+ * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
+ * is one that fails. An operation without an end position was never answered.
  */
 function historyOf(text: string): readonly Access[] {
   return text.split(' ').flatMap((word) => {
@@ -52,49 +54,59 @@ function historyOf(text: string): readonly Access[] {
   });
 }
 
-describe('histories that fit an order', () => {
+describe('linearizable histories', () => {
   test.each([
-    ['a write and then its value', '1w4@1-2 2r4@3-4'],
-    ['a read beside a write, before or after it', '1w4@1-5 2r-@2-3 3r4@4-6'],
+    ['a write, and then a read of its value', '1w4@1-2 2r4@3-4'],
+    ['reads concurrent with a write see the old or the new value', '1w4@1-5 2r-@2-3 3r4@4-6'],
     ['a write that was never answered, and read later', '1w4@1- 2r-@2-3 2r4@4-5'],
     ['a write that was never answered, and never seen', '1w3@1-2 1w4@3- 2r3@5-6 2r3@7-8'],
-    ['a change', '1w4@1-2 2c4>5@3-4 3r5@5-6'],
-    ['a change that failed since another was quicker', '1w4@1-2 2c4>5@3-6 3x4>6@4-7'],
+    ['a compare-and-set', '1w4@1-2 2c4>5@3-4 3r5@5-6'],
+    ['a compare-and-set that failed because a concurrent one came first', '1w4@1-2 2c4>5@3-6 3x4>6@4-7'],
   ])('%s', (_name, text) => {
     expect(judgeRegister(historyOf(text))).toBe('fits');
   });
 });
 
-describe('histories that fit none are told by their shortest part', () => {
+describe('other histories are reported with their shortest counterexample', () => {
   test.each([
     [
-      'an old value',
+      'a stale read',
       '1w3@1-2 2r3@3-4 1w4@5-6 3r4@7-8 2r3@9-10',
       "c2 read 3 from key k after c1's write of 4 was acknowledged",
       3,
     ],
     [
-      'no value any more',
+      'a read finds no value after a write',
       '1w3@1-2 3r3@3-4 2r-@5-6',
       "c2 found no value at key k after c1's write of 3 was acknowledged",
       2,
     ],
-    ['a value of nobody', '1w3@1-2 2r7@3-4', 'c2 read 7 from key k, which nobody had written in this run', 1],
-    ['newer, then older', '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7', 'c3 read 3 from key k after c2 had read 4', 4],
     [
-      'a value that was gone, with writes long before it',
+      'a read of a value that was never written',
+      '1w3@1-2 2r7@3-4',
+      'c2 read 7 from key k, which nobody had written in this run',
+      1,
+    ],
+    [
+      'a read of the new value, and then one of the old value',
+      '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7',
+      'c3 read 3 from key k after c2 had read 4',
+      4,
+    ],
+    [
+      'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
       "c3 read 4 from key k, although c3's compare-and-set had already found that the key did not hold 4",
       4,
     ],
     [
-      'two changes of one value',
+      'two compare-and-sets succeed from the same value',
       '1w1@1-2 1c1>2@3-4 2c1>3@5-6',
       "c2 changed 1 to 3 at key k after c1's change to 2 was acknowledged",
       3,
     ],
     [
-      'a refusal without a reason',
+      'a compare-and-set fails although the value matches',
       '1w1@1-2 2x1>3@3-4',
       'c2 tried a compare-and-set, which did not find the expected value 1 at key k ' +
         "after c1's write of 1 was acknowledged",
@@ -111,7 +123,7 @@ describe('histories that fit none are told by their shortest part', () => {
   });
 });
 
-test('says of small histories what trying all orders says', () => {
+test('judgeRegister() agrees with trying all orders, on small random histories', () => {
   const random = seededRandom(7);
   const counts = { fits: 0, not: 0 };
   for (let round = 0; round < 2_000 * times; round++) {
@@ -123,7 +135,7 @@ test('says of small histories what trying all orders says', () => {
   expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(200 * times);
 });
 
-test('and so of histories in which no value is written twice, with writes that were never answered', () => {
+test('checkLinearizable() agrees with trying all orders, on histories with unique values and pending writes', () => {
   const random = seededRandom(8);
   const counts = { fits: 0, not: 0 };
   for (let round = 0; round < 8_000 * times; round++) {
@@ -136,7 +148,7 @@ test('and so of histories in which no value is written twice, with writes that w
   expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(800 * times);
 });
 
-test('what is left of the past says of all that follows what the whole past says', () => {
+test('pruning a history with relevantAccesses() does not change the verdict on later operations', () => {
   const random = seededRandom(9);
   const counts = { fits: 0, not: 0, shorter: 0 };
   for (let round = 0; round < 3_000 * times; round++) {
@@ -156,7 +168,7 @@ test('what is left of the past says of all that follows what the whole past says
   expect(Math.min(counts.fits, counts.not, counts.shorter)).toBeGreaterThan(150 * times);
 });
 
-test('of a long history with little at once little is left', () => {
+test('relevantAccesses() keeps only two operations of a long sequential history', () => {
   const words = Array.from(
     { length: 2_000 },
     (_, at) => `1${at % 2 === 0 ? 'w' : 'r'}${at - (at % 2) + 1}@${at * 2}-${at * 2 + 1}`,
@@ -165,7 +177,7 @@ test('of a long history with little at once little is left', () => {
   expect(relevantAccesses(history, Number.POSITIVE_INFINITY)).toHaveLength(2);
 });
 
-/** Fourteen operations, few of them at once, mostly with answers that a register gives. */
+/** Draws 14 operations with little concurrency. Most of their answers are correct for a register. */
 function drawLong(draw: (most: number) => number): readonly Access[] {
   let [values, held] = [0, 0];
   const words = Array.from({ length: 14 }, (_, at) => {
@@ -183,7 +195,7 @@ function drawLong(draw: (most: number) => number): readonly Access[] {
   return historyOf(words.join(' '));
 }
 
-test('tells of forty writes at once whether they fit, though half of them were never answered', () => {
+test('judgeRegister() decides a history with 40 concurrent writes, half of which were never answered', () => {
   const words = Array.from(
     { length: 40 },
     (_, at) => `${at % 10}w${at + 2}@${at + 10}-${at % 2 === 0 ? '' : at + 100}`,
@@ -211,7 +223,7 @@ function drawDistinct(draw: (most: number) => number): readonly Access[] {
   return historyOf(words.join(' '));
 }
 
-/** Up to five operations on values 1 and 2, with answers drawn as well. */
+/** Draws up to five operations on the values 1 and 2, with random answers. */
 function drawHistory(next: () => number): readonly Access[] {
   const words: string[] = [];
   for (let client = 1; client <= 2 + (next() % 4); client++) {
@@ -219,14 +231,14 @@ function drawHistory(next: () => number): readonly Access[] {
     const until = next() % 5 === 0 ? '' : String(from + 1 + (next() % 6));
     const [one, other] = [1 + (next() % 2), 1 + (next() % 2)];
     const kinds = [`w${one}`, next() % 3 === 0 ? 'r-' : `r${one}`, `c${one}>${other}`, `x${one}>${other}`];
-    // Each moment is another one: a call and an answer never share it.
+    // The client number is added to each position, so that no two events have the same position.
     const place = (at: string): string => (at === '' ? '' : String(Number(at) * 10 + client));
     words.push(`${client}${kinds[next() % 4]}@${place(String(from))}-${place(until)}`);
   }
   return historyOf(words.join(' '));
 }
 
-/** Every order that keeps what was over before something began. */
+/** Brute force: tries every order that respects real time. */
 function hasOrder(left: readonly Access[], value: string): boolean {
   const endOf = ({ operation }: Access): number => operation.completion?.index ?? Number.POSITIVE_INFINITY;
   if (left.every((access) => endOf(access) === Number.POSITIVE_INFINITY)) return true;

@@ -53,7 +53,7 @@ function violationsOf(history: readonly Transaction[], consistencyModel: Consist
   return violations.violations;
 }
 
-/** Some order of the transactions explains the history. Those without an answer may have happened or not. */
+/** Returns whether some order of the transactions explains the history. Unanswered ones may be left out. */
 function isPossible(history: readonly Transaction[], model: ConsistencyModel, hasLists: boolean): boolean {
   const done = history.filter(({ outcome }) => outcome === 'done');
   const open = model === 'read-uncommitted' ? [] : history.filter(({ outcome }) => outcome === 'open');
@@ -84,7 +84,7 @@ const isEqual = (one: readonly number[], other: readonly number[]): boolean => o
 const writesOf = ({ steps }: Transaction, key: number): readonly number[] =>
   steps.flatMap(([kind, each, value]) => (kind !== 'r' && each === key ? [value as number] : []));
 
-/** Everything that the transaction read follows from this state and its own earlier steps. */
+/** Returns whether all reads of the transaction follow from this state and its own earlier steps. */
 const readsFrom = ({ steps, outcome }: Transaction, state: State, hasLists: boolean): boolean =>
   outcome === 'open' ||
   steps.every(
@@ -180,7 +180,7 @@ function randomHistory(random: Random, hasLists: boolean): readonly Transaction[
   });
 }
 
-/** Some read shows each element that was appended, unless its transaction has no answer or was aborted. */
+/** Returns whether each element that a committed transaction appended appears in some read. */
 const isAllRead = (history: readonly Transaction[]): boolean => {
   const done = history.filter(({ outcome }) => outcome === 'done').flatMap(({ steps }) => steps);
   const seen = new Set(done.flatMap(([kind, , value]) => (kind === 'r' ? seenBy(value) : [])));
@@ -189,7 +189,7 @@ const isAllRead = (history: readonly Transaction[]): boolean => {
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 
-test('a missing key that reads 0 is a mistake, and the sentence says what to do', () => {
+test('reading 0 from a missing key is a violation, and the message says to return null', () => {
   const reading = (value: number | null): Transaction => ({
     ...{ steps: [['r', 8, value]], outcome: 'done', calledAt: 0, answeredAt: 1 },
   });
@@ -210,7 +210,7 @@ describe.each([
     for (let round = 0; round < rounds; round++) {
       const history = randomHistory(random, hasLists);
       const [violation] = violationsOf(history, model, hasLists);
-      // A value that was read before its write began: no model allows that, whatever its order.
+      // A value was read before its write began. No model allows that, in any order.
       if (violation?.property === 'nothing-invented') continue;
       const found = consistencyModels.find((each) => each === violation?.property);
       const context = `round ${round}: ${violation?.text}\n${history.map((each) => JSON.stringify(each)).join('\n')}`;

@@ -1,3 +1,4 @@
+/** The checks of hosted workloads, on correct and wrong answers and on incomplete runs. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import type { HostedWorkloadName } from '../../../src/paxos/hosted.js';
@@ -17,16 +18,16 @@ const final = (rest: object): readonly Exchange[] => [
   [{ type: 'read', final: true }, ok('read', rest)],
 ];
 
-describe('right answers', () => {
+describe('correct answers', () => {
   test.each<[HostedWorkloadName, string, readonly Exchange[]]>([
     [
       'echo',
-      'as sent, whatever the order of fields',
+      'the payload is returned with its fields in another order',
       [[{ type: 'echo', echo: { a: 1, b: 2 } }, ok('echo', { echo: { b: 2, a: 1 } })]],
     ],
     [
       'unique-ids',
-      'two ids',
+      'a number and a string with the same digit are different ids',
       [
         [{ type: 'generate' }, ok('generate', { id: 1 })],
         [{ type: 'generate' }, ok('generate', { id: '1' })],
@@ -34,33 +35,33 @@ describe('right answers', () => {
     ],
     [
       'broadcast',
-      'all there in the end',
+      'the final reads contain all messages',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [5] })],
     ],
     [
       'broadcast',
-      'lost before it was acknowledged',
+      'an unacknowledged message is lost',
       [[{ type: 'broadcast', message: 5 }, lost], ...final({ messages: [] })],
     ],
-    ['g-set', 'there though not acknowledged', [[{ type: 'add', element: 5 }, null], ...final({ value: [5] })]],
+    ['g-set', 'an unacknowledged element is present', [[{ type: 'add', element: 5 }, null], ...final({ value: [5] })]],
     [
       'pn-counter',
-      'one sum',
+      'all final reads return the sum',
       [[{ type: 'add', delta: 5 }, ok('add')], [{ type: 'add', delta: -2 }, ok('add')], ...final({ value: 3 })],
     ],
     [
       'pn-counter',
-      'an open addition, made',
+      'an unacknowledged addition took effect',
       [[{ type: 'add', delta: 5 }, ok('add')], [{ type: 'add', delta: -2 }, lost], ...final({ value: 3 })],
     ],
     [
       'pn-counter',
-      'an open addition, not made',
+      'an unacknowledged addition did not take effect',
       [[{ type: 'add', delta: 5 }, ok('add')], [{ type: 'add', delta: -2 }, lost], ...final({ value: 5 })],
     ],
     [
       'consensus',
-      'one value, whoever asks',
+      'all clients get the same value',
       [
         [{ type: 'propose', value: 1 }, lost],
         [{ type: 'propose', value: 2 }, ok('propose', { value: 1 })],
@@ -193,7 +194,7 @@ test.each<[HostedWorkloadName, readonly Exchange[]]>([
       [{ type: 'read' }, ok('read', { messages: [5] })],
     ],
   ],
-])('%s: what a client asked in a gap of its reports may explain an answer', (workload, exchanges) => {
+])('%s: an answer is no violation if its request may be in a gap of the records', (workload, exchanges) => {
   const judge = createJudge();
   for (const record of traceOf(workload, exchanges)) {
     const isLost = record.node === 2 && record.sequence < 2;
@@ -202,7 +203,7 @@ test.each<[HostedWorkloadName, readonly Exchange[]]>([
   expect(judge.verdict()).toMatchObject({ state: 'unknown', violations: [] });
 });
 
-test('of a node that is silent in the end nobody knows what it holds', () => {
+test('the verdict is unknown if a node does not answer its final read', () => {
   const { state, unknown } = verdictOf('broadcast', [
     [{ type: 'broadcast', message: 5 }, ok('broadcast')],
     [
@@ -216,7 +217,7 @@ test('of a node that is silent in the end nobody knows what it holds', () => {
   );
 });
 
-test('without final reads nobody knows what was lost', () => {
+test('the verdict is unknown if the run has no final reads', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
   expect({ state, unknown }).toEqual({
     state: 'unknown',
@@ -224,7 +225,7 @@ test('without final reads nobody knows what was lost', () => {
   });
 });
 
-test('a node that goes on inventing is told of once', () => {
+test('a node that repeatedly returns an invented value is reported once', () => {
   const read: Exchange = [{ type: 'read' }, ok('read', { value: [7] })];
   expect(verdictOf('g-set', [read, read, read, read]).said).toEqual([
     'nothing-invented: n1 returned the value 7, which no client had sent in this run',

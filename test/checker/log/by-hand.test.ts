@@ -14,7 +14,7 @@ import { c3, command, diskOf, founded, LogScript, r0, r1, r2, slot } from './log
 
 const session = 7;
 
-/** All slots below 1, where `put a 1` is. */
+/** Returns a snapshot of slot 0, which contains `put a 1`. */
 function held(): readonly PersistRecord[] {
   const executor = createExecutor('kv');
   execute(executor, { session, sequence: 1, acknowledgedUpTo: 0, operation: 'put a 1' }, () => '');
@@ -23,7 +23,7 @@ function held(): readonly PersistRecord[] {
   return [{ type: 'log-snapshot', ...takeSnapshot({ slot: slot(1), historyHash, executor, membership }) }];
 }
 
-/** Nothing of the beginning is told. */
+/** Returns a trace that begins after slot 0 was decided. */
 function watchedLate(): LogScript {
   const script = LogScript.served();
   const [run] = script.records;
@@ -57,8 +57,8 @@ function compares(script: LogScript, result: string): LogScript {
   return script;
 }
 
-describe('what is watched from the middle on', () => {
-  test('has nothing unknown but what came before', () => {
+describe('a recording that begins in the middle of a run', () => {
+  test('is unknown only because of the events before it', () => {
     const { state, isOnlyUnwatched, violations } = verdictOf(compares(watchedLate(), 'ok').told());
     expect({ state, isOnlyUnwatched, violations }).toEqual({ state: 'unknown', isOnlyUnwatched: true, violations: [] });
   });
@@ -68,12 +68,12 @@ describe('what is watched from the middle on', () => {
     ['a read', reads, '9', 'linearizability'],
     ['a command', compares, 'ok', null],
     ['a command', compares, 'no', 'executed-once'],
-  ] as const)('%s is judged by the state that was held: %#', (_, ask, result, property) => {
+  ] as const)('%s is checked against the state that the replicas reported: %#', (_, ask, result, property) => {
     const { violations } = verdictOf(ask(watchedLate(), result).told());
     expect(violations.map((violation) => violation.property)).toEqual(property === null ? [] : [property]);
   });
 
-  test('its beginning is one also where the first report comes before it is known as found', () => {
+  test("is also recognized if a node's first report arrives before its `reporting` event", () => {
     const { records } = compares(watchedLate(), 'ok');
     const isFound = ({ kind }: TraceRecord): boolean => kind === 'process';
     const [run, ...others] = records;
@@ -82,7 +82,7 @@ describe('what is watched from the middle on', () => {
     expect(verdictOf(reordered)).toMatchObject({ isOnlyUnwatched: true, violations: [] });
   });
 
-  test('what is lost later is unknown as anywhere', () => {
+  test('is unknown for the usual reason if a later record is lost', () => {
     const script = reads(watchedLate(), '1');
     script.untold(r0);
     script.acts(r0);

@@ -1,3 +1,4 @@
+/** The checker of replicated logs on handwritten traces, each of which breaks one rule. */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../src/checker/verdict.js';
 import { type Effect, persist, send } from '../../../src/paxos/effect.js';
@@ -48,13 +49,13 @@ const cases: readonly Case[] = [
   },
   {
     property: 'agreement',
-    rule: 'a replica applies another value than the chosen one',
+    rule: 'a replica applies a value other than the chosen one',
     levels: both,
     breaks: (script) => script.acts(r2, script.applied(0, x)),
   },
   {
     property: 'total-order',
-    rule: 'a replica leaves a slot out',
+    rule: 'a replica skips a slot',
     levels: both,
     text: 'r0 applies slot 2, but should apply slot 1 next',
     breaks: (script) => {
@@ -64,13 +65,13 @@ const cases: readonly Case[] = [
   },
   {
     property: 'applied-is-prefix',
-    rule: 'a replica has another history below it',
+    rule: 'a replica reports a different history hash',
     levels: both,
     breaks: (script) => script.acts(r1, { ...script.applied(0, first), history: 1 }),
   },
   {
     property: 'membership',
-    rule: 'a node without a seat accepts',
+    rule: 'a node that is not a member accepts',
     levels: both,
     settings: { joiners: [r4] },
     breaks: (script) => {
@@ -81,7 +82,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'two replicas have different configurations of one number',
+    rule: 'two replicas have different configurations with the same number',
     levels: both,
     breaks: (script) =>
       script.acts(r2, { type: 'configured', configuration: { ...founded, quorums: { phase1: 3, phase2: 1 } } }),
@@ -97,7 +98,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'promise-monotone',
-    rule: 'an acceptor writes a lower promise down',
+    rule: 'an acceptor persists a lower promise after a higher one',
     levels: both,
     breaks: (script) => {
       script.acts(r2, persist({ type: 'log-promised', ballot: b('5.1') }));
@@ -115,7 +116,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'accept-respects-promise',
-    rule: 'an acceptor votes for what it did not accept',
+    rule: 'an acceptor sends a vote that it did not persist',
     levels: ['steps'],
     breaks: (script) => {
       const vote = send([r0], { type: 'slot-accepted', ballot: b('1.0'), first: slot(1), count: 1 });
@@ -133,7 +134,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'votes-kept',
-    rule: 'a checkpoint leaves a vote above its snapshot out',
+    rule: 'a checkpoint omits a vote that no snapshot covers',
     levels: ['steps'],
     breaks: (script) =>
       script.acts(r1, persist({ type: 'checkpoint', records: [{ type: 'log-promised', ballot: b('1.0') }] })),
@@ -149,7 +150,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a new leader proposes another value than a promise reports',
+    rule: 'a new leader proposes a value other than the one that a promise reports',
     levels: both,
     breaks: (script) => {
       script.leads('2.1', [
@@ -170,7 +171,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a promise hides a vote',
+    rule: 'a promise omits a vote',
     levels: ['steps'],
     breaks: (script) =>
       script.leads('2.1', [
@@ -180,7 +181,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'learned-means-chosen',
-    rule: 'a replica applies what one acceptor accepted',
+    rule: 'a replica applies a value that only one acceptor accepted',
     levels: both,
     breaks: (script) => {
       const proposed = script.proposesLog('1.0', 1, [x]);
@@ -201,13 +202,13 @@ const cases: readonly Case[] = [
   },
   {
     property: 'snapshot-keeps-slots',
-    rule: 'a snapshot of another history is installed',
+    rule: 'a snapshot with a different history hash is installed',
     levels: both,
     breaks: (script) => script.acts(r2, { type: 'snapshot', decree: slot(1), history: 1, digest: 1, installed: true }),
   },
   {
     property: 'snapshot-keeps-slots',
-    rule: 'a slot is forgotten that no snapshot holds',
+    rule: 'a slot that no snapshot covers is compacted',
     levels: ['steps'],
     breaks: (script) => script.acts(r0, { type: 'compacted', decree: slot(1) }),
   },
@@ -219,7 +220,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'executed-once',
-    rule: 'a client is answered what the command does when it is executed twice',
+    rule: 'a client gets the result of executing its command twice',
     levels: ['steps'],
     breaks: (script) => {
       const append = command(2, 'append a x');
@@ -231,7 +232,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'acknowledged-not-lost',
-    rule: 'a client is answered what no slot holds',
+    rule: 'a client gets an answer to a command that is in no slot',
     levels: ['steps'],
     breaks: (script) => {
       script.invokes(2, 'put a 2');
@@ -240,7 +241,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'linearizability',
-    rule: 'a read is served from a state that was over when it began',
+    rule: 'a read is served from a state that was stale when the read began',
     levels: ['steps'],
     breaks: (script) => {
       script.invokes(2, 'get a');
@@ -250,17 +251,17 @@ const cases: readonly Case[] = [
   },
   {
     property: 'progress',
-    rule: 'a client waits although nothing stands in the way',
+    rule: 'a client gets no answer although there is no obstacle',
     levels: ['steps'],
     breaks: (script) => {
       script.invokes(2, 'put a 2');
-      // Records come twice a millisecond here; each is worth one millisecond of the run.
+      // Each record advances the time of the run by one millisecond.
       for (let count = 0; count < 31_000; count++) script.acts(r0);
     },
   },
   {
     property: 'agreement',
-    rule: 'a disk holds another value as decided than the chosen one',
+    rule: 'a disk stores a decided value other than the chosen one',
     levels: ['steps'],
     text: 'r1 stores "put a 2" as decided in slot 0, but "put a 1" is chosen',
     breaks: (script) => {
@@ -271,7 +272,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'total-order',
-    rule: 'a replica that started again leaves slots out',
+    rule: 'a restarted replica skips slots',
     levels: both,
     text: 'r2 applies slot 1, but should apply slot 0 next',
     breaks: (script) => {
@@ -282,7 +283,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'total-order',
-    rule: 'a replica starts behind slots that no snapshot of it holds',
+    rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
       'r2 restarts as if it had a snapshot of the slots below 9, ' +
@@ -294,7 +295,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'a node accepts in a slot that its seat does not hold',
+    rule: 'a node accepts in a slot before its membership begins',
     levels: both,
     settings: { joiners: [r4] },
     text: ' for slot 0 in ballot 1.r0, but it is not among the members that may vote on this slot',
@@ -309,7 +310,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'what makes a quorum has no seat in that slot',
+    rule: 'a quorum includes a node that is not a member in that slot',
     levels: both,
     settings: { joiners: [r4] },
     text: 'slot 1 was applied without a quorum of members: r4 voted, but is not a member of configuration 0',
@@ -325,7 +326,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'all replicas know first members that the preset does not name',
+    rule: 'the initial members differ from those of the preset',
     levels: both,
     settings: { members: [r0, r1] },
     text: 'the cluster did not start with the members and quorum sizes that the preset asks for',
@@ -333,7 +334,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'membership',
-    rule: 'all replicas know a configuration that no command of the log made',
+    rule: 'all replicas report a configuration that no command in the log created',
     levels: ['steps'],
     text: 'configuration 1 takes effect at slot 8, but the log has no such membership change',
     breaks: (script) => {
@@ -344,7 +345,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'votes-kept',
-    rule: 'a checkpoint holds another value as accepted',
+    rule: 'a checkpoint changes an accepted value',
     levels: ['steps'],
     text: 'r1 rewrites its disk and forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
@@ -354,7 +355,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a promise in two parts hides a vote in both',
+    rule: 'both parts of a split promise omit a vote',
     levels: ['steps'],
     text: 'r1 accepted "put a 1" for slot 0 in ballot 1.r0, but fails to report this in its promise for ballot 2.r1',
     breaks: (script) => {
@@ -367,7 +368,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a promise says that it forgot what no snapshot holds',
+    rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
       'in its promise for ballot 2.r1, r1 reports no votes for the slots below 1, as if a snapshot had replaced ' +
@@ -380,7 +381,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a leader counts a promise that nobody gave',
+    rule: 'a leader counts a promise that was never given',
     levels: ['decisions'],
     text: 'r1 leads in ballot 2.r1, counting a promise that r2 never gave',
     breaks: (script) => {
@@ -390,7 +391,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'safe-at',
-    rule: 'a leader proposes below the slots that it was promised',
+    rule: 'a leader proposes in a slot that its promises do not cover',
     levels: ['decisions'],
     text: 'r1 proposes with ballot 2.r1 in slot 1, but has not completed phase 1 for this slot',
     breaks: (script) => {
@@ -407,7 +408,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'snapshot-keeps-slots',
-    rule: 'the first snapshot of a slot is of another state than the log gives',
+    rule: 'the first snapshot of a slot differs from the state that the log produces',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
     text: 'two snapshots of the slots below 1 differ',
@@ -418,14 +419,14 @@ const cases: readonly Case[] = [
   },
   {
     property: 'validity',
-    rule: 'a text is decided that is no command',
+    rule: 'a decided text is not a valid batch of commands',
     levels: ['steps'],
     text: 'slot 1 does not contain a valid batch of commands',
     breaks: (script) => script.decides('1.0', 1, `${command(1, 'put a 1')}and more`),
   },
   {
     property: 'validity',
-    rule: 'another command is decided than its client invoked, though it changes the members',
+    rule: 'a membership change is decided in place of the command that the client invoked',
     levels: ['steps'],
     text: 'slot 1 contains "members remove 1", but the client had sent "put a 2"',
     breaks: (script) => {
@@ -435,7 +436,7 @@ const cases: readonly Case[] = [
   },
   {
     property: 'validity',
-    rule: 'a number that was used comes again with another operation',
+    rule: 'a request number is reused for a different operation',
     levels: ['steps'],
     text: 'slot 1 contains "put a 7" under a request number that its client had already used for "put a 1"',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
@@ -444,7 +445,7 @@ const cases: readonly Case[] = [
 
 describe('broken logs are caught', () => {
   for (const { property, rule, levels, settings, text, breaks } of cases) {
-    test.each(levels)(`${property}: ${rule}, told at level %s`, (level) => {
+    test.each(levels)(`${property}: ${rule}, at level %s`, (level) => {
       const script = LogScript.served(settings);
       breaks(script);
       const verdict = verdictOf(script.told(level));
@@ -453,7 +454,7 @@ describe('broken logs are caught', () => {
     });
   }
 
-  test('agreement, and applied-is-prefix: of slots that were let go of long ago', () => {
+  test('agreement and applied-is-prefix are still checked for retired slots', () => {
     const violations = new Violations(presetOf(small).configuration);
     const slots = new SlotLedger();
     const replicas = new AppliedSlots(violations, slots, 'kv');
@@ -463,7 +464,7 @@ describe('broken logs are caught', () => {
       history = extendHistoryHash(history, number);
       histories.push(history);
       replicas.recordAppliedSlot(r0, slot(number), number, history, at(r0));
-      // A slot whose votes are still to be told would be kept.
+      // Marks the slot as chosen, since the ledger keeps slots whose votes are not yet reported.
       Object.assign(slots.historyOf(slot(number)) ?? {}, { chosen: { digest: number } });
     }
     expect(slots.findHistory(0)).toBe(null);
@@ -475,7 +476,7 @@ describe('broken logs are caught', () => {
   });
 
   test('bank-total: balances that do not add up', () => {
-    // The app is sound, so a broken one stands in its place: what is left after slot 1 is less.
+    // The real app is correct, so a fake replaces it. Its total drops from 100 to 99 after slot 1.
     const violations = new Violations(presetOf(small).configuration);
     const totals = ['100', '99'];
     const broken = {
@@ -510,7 +511,7 @@ describe('a client of version 0.1.0 may end its session twice', () => {
     return script;
   };
 
-  test('in a slot that executes nothing, or answered without a slot', () => {
+  test('the second end-session is no violation, whether or not it is decided in a slot', () => {
     const inSlot = ended();
     inSlot.decides('1.0', 2, endAgain);
     for (const script of [inSlot, ended()]) {
@@ -519,14 +520,14 @@ describe('a client of version 0.1.0 may end its session twice', () => {
     }
   });
 
-  test('but an answer to another command still needs its slot', () => {
+  test('any other answered command must still be in a slot', () => {
     const script = ended();
     script.invokes(4, 'put a 4');
     script.answers(4, 'ok');
     expect(verdictOf(script.told()).violations).toMatchObject([{ property: 'acknowledged-not-lost' }]);
   });
 
-  test('and so does the end of a session that has not ended', () => {
+  test('the first end-session must still be in a slot', () => {
     const script = LogScript.served();
     script.invokes(2, 'end-session');
     script.answers(2, 'session ended');

@@ -16,8 +16,8 @@ const firstVote = { slot: slot(0), proposal: { ballot: b('1.0'), value: first } 
 const x = command(2, 'put a 2');
 const y = command(3, 'put a 3');
 
-describe('what is lost with a killed process', () => {
-  /** Slot 1 is decided by r0 and r1, and of r1 neither vote nor anything later was told. */
+describe('records that are lost with a killed process', () => {
+  /** Slot 1 is decided by r0 and r1, but r1 is killed before it reports its vote. */
   function decidedWithLostVote(level: TraceLevel): LogScript {
     const script = LogScript.served();
     script.invokes(2, 'put a 2');
@@ -29,7 +29,7 @@ describe('what is lost with a killed process', () => {
     return script;
   }
 
-  test.each(both)('leaves the verdict unknown at level %s, and never red', (level) => {
+  test.each(both)('a lost vote makes the verdict unknown at level %s, not violated', (level) => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
     expect(verdict.unknown).toEqual([
@@ -37,21 +37,24 @@ describe('what is lost with a killed process', () => {
     ]);
   });
 
-  test.each(both)('turns up again with what its disk holds, at level %s', (level) => {
+  test.each(both)('a lost vote is recovered from the disk at the restart, at level %s', (level) => {
     const script = decidedWithLostVote(level);
     const values = [first, x];
     script.boots(r1, [promise, { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values }]);
     expect(verdictOf(script.told(level))).toMatchObject({ state: 'holds', violations: [] });
   });
 
-  test.each(both)('is a violation once its disk shows that there was none, at level %s', (level) => {
-    const script = decidedWithLostVote(level);
-    script.boots(r1, [promise, { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [first] }]);
-    const verdict = verdictOf(script.told(level));
-    expect(verdict.violations.map(({ property }) => property)).toEqual(['learned-means-chosen']);
-  });
+  test.each(both)(
+    'a decision is a violation if the disk shows that the missing vote was never cast, at level %s',
+    (level) => {
+      const script = decidedWithLostVote(level);
+      script.boots(r1, [promise, { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [first] }]);
+      const verdict = verdictOf(script.told(level));
+      expect(verdict.violations.map(({ property }) => property)).toEqual(['learned-means-chosen']);
+    },
+  );
 
-  test('is a violation where somebody heard a promise that the disk did not hold afterwards', () => {
+  test('a promise that another node received is a violation if it is not on the disk at the restart', () => {
     const script = LogScript.served();
     const rest = { from: slot(1), compactedBelow: slot(0), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
     const promised = script.untold(r1, send([r2], { type: 'slot-promise', ballot: b('5.2'), ...rest }));
@@ -66,8 +69,8 @@ describe('what is lost with a killed process', () => {
   });
 
   /**
-   * What c3 is answered by r0, which is killed before it tells of it. Slot 0 has `put a 1`, and slot 1, where r1 leads,
-   * `put a 3`.
+   * r0 answers c3 with `result`, and is killed before it reports this step. Slot 0 has `put a 1`. Then r1 leads, and
+   * slot 1 gets `put a 3`.
    */
   function answeredByTheDead(operation: string, result: string): LogScript {
     const script = LogScript.served();
@@ -88,24 +91,24 @@ describe('what is lost with a killed process', () => {
     return script;
   }
 
-  test('does not hide where a read stands: some state of the log gives its answer', () => {
+  test('a read is no violation if some state of the log gives its answer', () => {
     expect(verdictOf(answeredByTheDead('get a', '1').told())).toMatchObject({ state: 'holds', unknown: [] });
   });
 
-  test('does not excuse a read that no state of the log gives', () => {
+  test('a read is a violation if no state of the log since its call gives its answer', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
     const text = 'c3 got "(none)" for get a, but this was not the correct result at any time since the read began';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 
-  test('does not excuse a write that was acknowledged and is not in the log', () => {
+  test('an acknowledged write is a violation if it is not in the log', () => {
     const { state, violations } = verdictOf(answeredByTheDead('put a 2', 'ok').told());
     expect(state).toBe('violated');
     expect(violations.map(({ property }) => property)).toContain('acknowledged-not-lost');
   });
 
-  test('lets a call be told after its execution, and charges one that never comes', () => {
+  test('a call may be reported after its execution, but a call that is never reported violates validity', () => {
     const script = LogScript.served();
     script.exits(r0);
     const invoked = script.invokes(2, 'put a 2');
@@ -124,10 +127,10 @@ describe('what is lost with a killed process', () => {
   });
 });
 
-describe('what a killed leader had counted', () => {
+describe('the votes that a killed leader had counted', () => {
   /**
-   * All three have to accept. r0 is killed before it tells that it counted their votes, and r2 hears from it that slot
-   * 0 is decided.
+   * The phase-2 quorum is all three replicas. r0 sends r2 a heartbeat that says that slot 0 is decided, and is killed
+   * before it reports that it counted the votes.
    */
   function decidedByTheDead(level: TraceLevel, vote: 'told late' | 'never given'): readonly TraceRecord[] {
     const script = new LogScript({ quorums: { phase1: 1, phase2: 3 } });
@@ -147,18 +150,18 @@ describe('what a killed leader had counted', () => {
     return script.told(level);
   }
 
-  test.each(both)('may be votes that others tell later, at level %s', (level) => {
+  test.each(both)('may be reported later by their acceptors, at level %s', (level) => {
     const verdict = verdictOf(decidedByTheDead(level, 'told late'));
     expect(verdict).toMatchObject({ state: 'holds', violations: [], unknown: [] });
   });
 
-  test.each(both)('excuses no vote that nobody gave, at level %s', (level) => {
+  test.each(both)('are a violation if one of them was never cast, at level %s', (level) => {
     const { violations } = verdictOf(decidedByTheDead(level, 'never given'));
     expect(violations.map(({ property }) => property)).toEqual(['learned-means-chosen']);
   });
 });
 
-/** r0 applies slot 1, a client's read sees it and is answered, and only then that is told. */
+/** r0 applies slot 1, but its record arrives only after a read has seen the slot and was answered. */
 function readsBeforeTold(script: LogScript, values: string, sequence: number, operation: string, result: string): void {
   const proposed = script.proposesLog('1.0', 1, [values]);
   script.acceptsLog(r0, proposed);
@@ -171,7 +174,7 @@ function readsBeforeTold(script: LogScript, values: string, sequence: number, op
   records.push(...records.splice(records.indexOf(late), 1));
 }
 
-test('a read is placed as soon as the state that it saw is told, however much follows', () => {
+test('a read is checked as soon as the state that it saw is reported, even if many slots follow', () => {
   const script = LogScript.served();
   script.invokes(2, 'put a 2');
   readsBeforeTold(script, x, 3, 'get a', '2');
@@ -183,7 +186,7 @@ test('a read is placed as soon as the state that it saw is told, however much fo
   expect(verdictOf(script.told())).toMatchObject({ state: 'holds', violations: [], unknown: [] });
 });
 
-test('a read that waits for its state is judged once the whole slot is executed, not in the middle of it', () => {
+test('a read that waits for its state is checked after the whole batch is executed, not in the middle of it', () => {
   const script = LogScript.served();
   script.invokes(2, 'put a 2');
   script.invokes(3, 'put b 3');
@@ -191,7 +194,7 @@ test('a read that waits for its state is judged once the whole slot is executed,
   expect(verdictOf(script.told())).toMatchObject({ state: 'holds', violations: [], unknown: [] });
 });
 
-test('a replica may answer from the snapshot that it starts with, though nobody told of its last slots', () => {
+test('a restarted replica may answer from its snapshot, even if it never reported applying the last slots', () => {
   const script = LogScript.served();
   script.invokes(2, 'put a 2');
   const proposed = script.proposesLog('1.0', 1, [x]);
@@ -210,7 +213,7 @@ test('a replica may answer from the snapshot that it starts with, though nobody 
 test.each([
   ['ok', 'holds', []],
   ['no', 'violated', ['executed-once', 'linearizability']],
-])('a write that a quorum accepted has its place, though nobody tells of applying it: %s', (result, state, broken) => {
+])('a write that a quorum accepted is checked even if no replica reports applying it: %s', (result, state, broken) => {
   const script = LogScript.served();
   script.invokes(2, 'put a 2');
   const proposed = script.proposesLog('1.0', 1, [x]);
@@ -223,7 +226,7 @@ test.each([
   expect(verdict.violations.map(({ property }) => property)).toEqual(broken);
 });
 
-test('a write that was chosen as the run ended asks for nothing more than its place', () => {
+test('a write that is chosen just before the end is no violation, even if its call was not reported', () => {
   const script = LogScript.served();
   const proposed = script.proposesLog('1.0', 1, [x]);
   for (const node of [r0, r1]) script.acceptsLog(node, proposed);
@@ -231,7 +234,7 @@ test('a write that was chosen as the run ended asks for nothing more than its pl
   expect(verdictOf(script.told())).toMatchObject({ state: 'holds', unknown: [] });
 });
 
-test('a restart is no lie where the kill before it was told while earlier records still waited', () => {
+test('a restart from a snapshot is no violation if the kill was reported while earlier records still waited', () => {
   const script = LogScript.served();
   const promised: PersistRecord = { type: 'log-promised', ballot: b('1.0') };
   const late = script.acts(r0, send([r1], { type: 'heartbeat', ballot: b('1.0'), nonce: 1, decided: slot(1) }));
@@ -247,9 +250,9 @@ test('a restart is no lie where the kill before it was told while earlier record
 });
 
 test.each([
-  ['may be of a client that was killed before it was heard', true],
-  ['is charged where its client lives', false],
-])('a command that nobody is known to have invoked %s', (_what, isKilled) => {
+  ['is no violation if its client was killed before it reported', true],
+  ['violates validity if its client is still running', false],
+])('a command without a recorded call %s', (_what, isKilled) => {
   const script = LogScript.served();
   const late = script.acts(r2, send([c3], { type: 'client-reply', session: 7, answers: '' }));
   script.hears(c3, late);

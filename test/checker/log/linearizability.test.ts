@@ -1,3 +1,4 @@
+/** The linearizability search for one key: example histories of a register, and a comparison with brute force. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -32,34 +33,38 @@ function searched(events: readonly HistoryEvent[], budget = 10_000): Linearizabi
 
 describe('histories of one register', () => {
   const histories: readonly (readonly [string, string, LinearizabilityResult])[] = [
-    ['one after the other', '1:w3 1=ok 2:r 2=3', 'linearizable'],
-    ['a read of what was over', '1:w3 1=ok 2:r 2=0', 'violated'],
-    ['a read beside a write sees either', '1:w3 2:r 2=0 3:r 3=3 1=ok', 'linearizable'],
-    ['of two reads in turn beside a write the second sees less', '1:w3 2:r 2=3 3:r 3=0 1=ok', 'violated'],
-    ['a write that is never answered may have happened', '1:w3 2:r 2=3', 'linearizable'],
-    ['or not', '1:w3 2:r 2=0', 'linearizable'],
-    ['or later', '1:w3 2:r 2=0 3:r 3=3', 'linearizable'],
-    ['but not twice', '1:w3 2:r 2=3 3:w4 3=ok 4:r 4=3', 'violated'],
+    ['a read after a write sees the new value', '1:w3 1=ok 2:r 2=3', 'linearizable'],
+    ['a read after a write sees the old value', '1:w3 1=ok 2:r 2=0', 'violated'],
+    ['a read concurrent with a write may see either value', '1:w3 2:r 2=0 3:r 3=3 1=ok', 'linearizable'],
+    [
+      'during a write, one read sees the new value and a later read sees the old one',
+      '1:w3 2:r 2=3 3:r 3=0 1=ok',
+      'violated',
+    ],
+    ['an unanswered write may have taken effect', '1:w3 2:r 2=3', 'linearizable'],
+    ['an unanswered write may have had no effect', '1:w3 2:r 2=0', 'linearizable'],
+    ['an unanswered write may take effect later', '1:w3 2:r 2=0 3:r 3=3', 'linearizable'],
+    ['an unanswered write cannot take effect twice', '1:w3 2:r 2=3 3:w4 3=ok 4:r 4=3', 'violated'],
   ];
   test.each(histories)('%s', (_, text, finding) => {
     expect(searched(eventsOf(text)).finding).toBe(finding);
   });
 
-  test('of two operations at one moment the second took effect later, if it is known to have begun later', () => {
+  test('of two overlapping operations, one that is marked as `after` the other must take effect later', () => {
     const told = eventsOf('1:w3 2:r 1=ok 2=0');
     expect(searched(told).finding).toBe('linearizable');
     const ordered = told.map((event) => (event.type === 'call' && event.id === 2 ? { ...event, after: [1] } : event));
     expect(searched(ordered).finding).toBe('violated');
   });
 
-  test('where no operation is open, all states that are possible are carried on', () => {
+  test('the search keeps all possible states when no operation is pending', () => {
     const search = searched(eventsOf('1:w3 2:w4 1=ok 2=ok'));
     expect([...search.states].sort()).toEqual(['3', '4']);
     for (const event of eventsOf('3:r 3=3 4:r 4=4')) search.addEvent(event);
     expect(search.finding).toBe('violated');
   });
 
-  test('a spent budget is unknown, not violated', () => {
+  test('the result is unknown, not violated, when the budget runs out', () => {
     const calls = Array.from({ length: 12 }, (_, id): HistoryEvent => ({ type: 'call', id, operation: `w${id}` }));
     expect(searched([...calls, { type: 'answer', id: 0, result: 'ok' }], 50).finding).toBe('unknown');
   });

@@ -54,7 +54,7 @@ export const slot = (number: number): Slot => decreeNumber(number);
 
 export class LogScript extends TraceScript {
   #starts = new Map<NodeId, number>();
-  /** Values by slot, as they are applied first: what honest histories follow from. */
+  /** The value that was first applied in each slot. Correct history hashes are computed from these. */
   readonly decided: string[] = [];
 
   constructor(change: Partial<LogSettings> = {}) {
@@ -78,7 +78,7 @@ export class LogScript extends TraceScript {
     return this.acts(c3, { type: 'invoke', session, sequence, operation }, send([r0], message));
   }
 
-  /** Phase 1 of a ballot, with the promises of `from`, each with what it reports. */
+  /** Runs phase 1 from slot `from` on. `promises` lists the replicas that promise, each with its reported votes. */
   leads(ballot: string, promises: readonly (readonly [NodeId, readonly Pvalue[]])[], from = 0): void {
     const leader = nodeId(b(ballot).node % 100);
     const scout: Effect = send(members, { type: 'slot-prepare', ballot: b(ballot), from: slot(from) });
@@ -105,7 +105,7 @@ export class LogScript extends TraceScript {
     return this.hears(node, asked, ...written, answer);
   }
 
-  /** The leader sends its p2a. */
+  /** The leader proposes `values` from slot `first` on, and sends its `slot-accept`. */
   proposesLog(ballot: string, first: number, values: readonly string[], adoptedFrom: string | null = null): StepRecord {
     const leader = nodeId(b(ballot).node % 100);
     const proposed = values.map(
@@ -129,7 +129,7 @@ export class LogScript extends TraceScript {
     return this.hears(node, proposed, ...(change.length === 0 ? [...written, vote] : change));
   }
 
-  /** What an honest replica reports when it applies `value` in the slot. */
+  /** Returns the effect that a correct replica reports when it applies `value` in the slot. */
   applied(number: number, value: string): Effect & { type: 'applied' } {
     this.decided[number] ??= value;
     let history = emptyHistoryHash;
@@ -138,7 +138,7 @@ export class LogScript extends TraceScript {
     return { type: 'applied', decree: slot(number), digest, history: extendHistoryHash(history, digest) };
   }
 
-  /** Proposed by r0, accepted by r0 and r1, and the leader applies it at the last vote. */
+  /** The ballot's leader proposes `value`, r0 and r1 accept it, and the leader applies it at the second vote. */
   decides(ballot: string, number: number, value: string): StepRecord {
     const proposed = this.proposesLog(ballot, number, [value]);
     const votes = [this.acceptsLog(r0, proposed), this.acceptsLog(r1, proposed)] as const;
@@ -146,20 +146,20 @@ export class LogScript extends TraceScript {
     return this.hears(proposed.node, votes[1], this.applied(number, value));
   }
 
-  /** Answered by the leader in a step of its own. */
+  /** The replica `at` sends the answer in a separate step, and c3 receives it. */
   answers(sequence: number, result: string, at: NodeId = r0): StepRecord {
     const sent = this.acts(at, send([c3], { type: 'client-reply', session, answers: '' }));
     return this.hears(c3, sent, { type: 'respond', session, sequence, result });
   }
 
-  /** What a node does and cannot report any more: to be used before it exits. */
+  /** Adds a step whose record is lost, as when the node is killed. Call it before `exits`. */
   untold(node: NodeId, ...effects: Effect[]): StepRecord {
     const record = this.acts(node, ...effects);
     this.records.pop();
     return record;
   }
 
-  /** r0 leads in 1.0 over all three, and c3's `put a 1` is decided in slot 0 and answered. */
+  /** r0 leads in ballot 1.0, and c3's `put a 1` is decided in slot 0 and answered. */
   static served(change: Partial<LogSettings> = {}): LogScript {
     const script = new LogScript(change);
     script.leads('1.0', [
@@ -172,7 +172,7 @@ export class LogScript extends TraceScript {
     return script;
   }
 
-  /** As told at a level. The end closes it. */
+  /** Returns the records at the given trace level, followed by an end record. */
   told(level: TraceLevel = 'steps'): readonly TraceRecord[] {
     const end = this.records.filter(({ node }) => node === null).length;
     const last = this.records.at(-1)?.atMs ?? 0;
@@ -189,7 +189,7 @@ export class LogScript extends TraceScript {
   }
 }
 
-/** What level `decisions` leaves of the steps. */
+/** Reduces a trace of level `steps` to level `decisions`. */
 export function factsIn(records: readonly TraceRecord[]): readonly TraceRecord[] {
   const next = new Map<string, number>();
   const told: TraceRecord[] = [];

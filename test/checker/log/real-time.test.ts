@@ -1,6 +1,6 @@
 /**
- * The real-time order of operations. The order of some is known from the numbers of their steps, and that of others
- * from a common clock.
+ * The real-time order of operations. Operations of one client are ordered by their step numbers, and those of different
+ * clients by a common clock.
  */
 import { describe, expect, test } from 'vitest';
 import { type NodeClock, Clocks } from '../../../src/checker/clocks.js';
@@ -18,10 +18,10 @@ import { verdictOf } from '../verdict-of.js';
 
 const [ann, bob] = [nodeId(8), nodeId(9)];
 
-/** Client, steps and milliseconds from call to answer, and the place. */
+/** An operation: its client, the steps and the times of its call and its answer, and its position in the log. */
 type Told = readonly [client: NodeId, steps: readonly [number, number], ms: readonly [number, number], place: number];
 
-/** Clocks by client; else all have a steady one. */
+/** Checks the operations. `clockOf` returns each client's clock; by default all share a monotonic clock. */
 function judged(told: readonly Told[], clockOf: (client: NodeId | null) => NodeClock = () => steady) {
   const violations = new Violations(presetOf(small).configuration);
   const clocks = Object.assign(new Clocks(), { clockOf });
@@ -43,7 +43,10 @@ const steady: NodeClock = { name: 'virtual', isMonotonic: true };
 const wall: NodeClock = { name: 'wall', isMonotonic: false };
 const nothing = { violations: [], doubts: [] };
 
-/** The second began when, or after, the first had ended, and stands before it; told in either order. */
+/**
+ * Returns two operations, in both orders of reporting. The second begins when or after the first ends, but has a lower
+ * position in the log.
+ */
 const inTurn = (other: NodeId, ms: readonly [number, number]): readonly (readonly Told[])[] => {
   const pair: readonly Told[] = [
     [ann, [3, 5], [10, 20], 7],
@@ -52,22 +55,22 @@ const inTurn = (other: NodeId, ms: readonly [number, number]): readonly (readonl
   return [pair, pair.toReversed()];
 };
 
-describe('what began after another had ended and stands before it is wrong', () => {
-  test.each(inTurn(ann, [20, 30]))('of one client within one millisecond: %#', (...told) => {
+describe('an operation that began after another ended, but is earlier in the log, is a violation', () => {
+  test.each(inTurn(ann, [20, 30]))('for one client within one millisecond: %#', (...told) => {
     expect(judged(told)).toMatchObject({ violations: [expect.stringContaining('took effect first')], doubts: [] });
   });
 
-  test.each(inTurn(ann, [5, 6]))('of one client whose clock was set back: %#', (...told) => {
+  test.each(inTurn(ann, [5, 6]))('for one client whose clock was set back: %#', (...told) => {
     expect(judged(told, () => wall).violations).toHaveLength(1);
   });
 
-  test.each(inTurn(bob, [21, 30]))('of two clients of one clock: %#', (...told) => {
+  test.each(inTurn(bob, [21, 30]))('for two clients with the same clock: %#', (...told) => {
     expect(judged(told).violations).toHaveLength(1);
   });
 });
 
-/** One after the other, at places that rise; then one stands before `earlier` of them. */
-test('however many operations there were, the one that stands before an earlier one is found', () => {
+/** Sequential operations have rising log positions. One more operation comes after all of them, or before two. */
+test('an operation that is too early in the log is found even after thousands of operations', () => {
   for (const count of [100, 4_097, 6_000, 10_000]) {
     const row = Array.from({ length: count }, (_, index): Told => {
       const at = index * 2;
@@ -80,25 +83,25 @@ test('however many operations there were, the one that stands before an earlier 
   }
 });
 
-describe('of two clients nothing is accused', () => {
-  test.each(inTurn(bob, [20, 30]))('that happened at one moment: %#', (...told) => {
+describe('operations of two clients are no violation', () => {
+  test.each(inTurn(bob, [20, 30]))('if one began at the moment when the other ended: %#', (...told) => {
     expect(judged(told)).toEqual(nothing);
   });
 
-  test.each(inTurn(bob, [21, 30]))('by a clock that may have been set: it is unknown: %#', (...told) => {
+  test.each(inTurn(bob, [21, 30]))('if their clock may have been changed; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
     expect(doubts[0]).toMatch(/; this may be a false alarm, .* the system clock, which may have been changed$/);
   });
 
-  test.each(inTurn(bob, [21, 30]))('by two clocks: their order is unknown whatever it looks like: %#', (...told) => {
+  test.each(inTurn(bob, [21, 30]))('if they have different clocks; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, (client) => (client === ann ? steady : { ...steady, name: 'other' }));
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
     expect(doubts[0]).toMatch(/ the clocks of their clients cannot be compared$/);
   });
 });
 
-test('a place in order leaves no doubt, by whatever one clock', () => {
+test('log positions that agree with real time are not unknown, even with a wall clock', () => {
   const told: readonly Told[] = [
     [ann, [3, 5], [10, 20], 3],
     [bob, [1, 2], [21, 30], 5],
@@ -106,7 +109,7 @@ test('a place in order leaves no doubt, by whatever one clock', () => {
   expect(judged(told, () => wall)).toEqual(nothing);
 });
 
-test('a call that its client did not tell of began at some time before', () => {
+test('a call that its client did not report may have begun at any earlier time', () => {
   const violations = new Violations(presetOf(small).configuration);
   const realTime = new RealTimeOrder(violations, new Clocks());
   const at = (node: NodeId, sequence: number) => ({ node, incarnation: 1, sequence, atMs: sequence });
@@ -127,7 +130,7 @@ test('a call that its client did not tell of began at some time before', () => {
   expect(violations.violations).toEqual([]);
 });
 
-test('a client of a chat that acts in another minute than it says is reported by what it violates', async () => {
+test('a chat client whose timestamps are a minute late is reported as a violation of linearizability', async () => {
   const preset = smallPresetOf(await presetNamed('multiple-clients-multiple-requests'));
   const records: TraceRecord[] = [];
   const world = createWorld({
@@ -146,7 +149,7 @@ test('a client of a chat that acts in another minute than it says is reported by
   expect(violated.flatMap(({ violations }) => violations)).toEqual(verdict.violations);
 });
 
-test('what is not checked cannot be violated', () => {
+test('violations of properties that are not checked are ignored', () => {
   const violations = new Violations(presetOf(small).configuration);
   const told = evidence({ node: ann, incarnation: 1, sequence: 0, atMs: 0 }, 'told');
   violations.setCheckedProperties(['agreement']);

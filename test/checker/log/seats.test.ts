@@ -7,7 +7,7 @@ import { command, diskOf, founded, LogScript, r0, r1, r2, r4, slot } from './log
 
 const x = command(2, 'put a 2');
 
-test('a wiped replica is another acceptor: its votes without a seat do not count', () => {
+test('a wiped replica is a new acceptor, so its votes violate membership', () => {
   const script = LogScript.served();
   script.exits(r1);
   script.boots(r1, [], diskOf(r1, 1));
@@ -20,7 +20,7 @@ test('a wiped replica is another acceptor: its votes without a seat do not count
 });
 
 /** r1 is a member in slot 1 with its first disk, and promises with another one. */
-test('a promise of another disk than the seat of its node allows no proposal', () => {
+test("a promise from a disk that is not the member's disk does not count for a proposal", () => {
   const script = LogScript.served();
   script.exits(r1);
   script.boots(r1, [], diskOf(r1, 1));
@@ -38,7 +38,7 @@ test('a promise of another disk than the seat of its node allows no proposal', (
   );
 });
 
-test('promises that speak of later slots alone allow no proposal below them', () => {
+test('promises that cover only later slots do not allow a proposal in an earlier slot', () => {
   const script = LogScript.served();
   const promises = [r1, r2].map((node) => [node, []] as const);
   script.leads('2.1', promises, 2);
@@ -52,7 +52,7 @@ test('promises that speak of later slots alone allow no proposal below them', ()
   );
 });
 
-test('parts of two versions are no whole promise', () => {
+test('parts with different state versions do not make a complete promise', () => {
   const proposesAfter = (versions: readonly number[]) => {
     const script = LogScript.served();
     script.leads('2.1', [[r1, [{ slot: slot(0), proposal: { ballot: b('1.0'), value: command(1, 'put a 1') } }]]]);
@@ -70,7 +70,7 @@ test('parts of two versions are no whole promise', () => {
   expect(proposesAfter([7, 8])).toHaveLength(1);
 });
 
-test('a change of the members that follows from the log holds, and one that does not is caught', () => {
+test('a membership change that matches the log holds, and one that does not is a violation', () => {
   const changed = (seats: readonly Effect[]): LogScript => {
     const script = LogScript.served({ joiners: [r4] });
     script.boots(r4);

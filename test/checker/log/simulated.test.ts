@@ -42,17 +42,17 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** A kill took what both ends of a vote, of an answer or of a call would have told. */
+/** Reasons for an unknown verdict that are expected if kills lost both records of a vote, an answer or a call. */
 const isLost =
   /cannot be checked|the recording does not show|may have voted in steps that are missing|it follows from steps of/;
 
 describe.each(['replicas', 'bank', 'join', 'reconfigure', 'message-loss'])('random schedules of %s', (name) => {
-  test('hold at both levels, in other orders, and with the tails lost that kills take along', async () => {
+  test('have no violation at both levels, when reordered, or when kills lose the last records', async () => {
     const preset = await load(name);
     for (let seed = 1; seed <= schedules; seed++) {
       const records = simulate(preset, seed);
       const random = seededRandom(hashNumbers(seed, 1));
-      if (records.length > 50_000) continue; // Mixing so many takes minutes.
+      if (records.length > 50_000) continue; // Interleaving this many records takes minutes.
       const mixed = interleave(records, (max) => random.between(0, max));
       for (const told of [records, mixed, factsIn(records), factsIn(mixed)]) {
         expect(verdictOf(ended(told)), `seed ${seed}`).toMatchObject({ state: 'holds', violations: [], pending: 0 });
@@ -76,10 +76,10 @@ const changed =
   (change: (input: Input, effects: Effect[]) => Effect[]): Wrap =>
   (machine) => ({ step: (input) => change(input, machine.step(input)) });
 
-/** Wrong in the way that each name says; the property is one that must be found broken within the schedules. */
+/** Broken nodes. `rule` describes the bug, and some schedule must show a violation of `property`. */
 const brokenNodes: readonly { readonly rule: string; readonly property: PropertyName; readonly wrap: Wrap }[] = [
   {
-    rule: 'a replica forgets all but the members when it restarts',
+    rule: 'a restarted replica forgets everything except the members',
     property: 'promise-monotone',
     wrap: (machine) => ({
       step: (input) =>
@@ -91,14 +91,14 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
     }),
   },
   {
-    rule: 'an acceptor writes no votes down',
+    rule: 'an acceptor does not persist its votes',
     property: 'accept-respects-promise',
     wrap: changed((_, effects) =>
       effects.filter((effect) => effect.type !== 'persist' || effect.record.type !== 'log-accepted'),
     ),
   },
   {
-    rule: 'a leader overlooks what promises report',
+    rule: 'a leader ignores the votes that promises report',
     property: 'safe-at',
     wrap: (machine) => ({
       step: (input) =>
@@ -110,7 +110,7 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
     }),
   },
   {
-    rule: 'a leader takes each vote for as many as it needs',
+    rule: 'a leader counts each vote once for every member',
     property: 'learned-means-chosen',
     wrap: (machine) => ({
       step: (input) => {
@@ -120,7 +120,7 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
     }),
   },
   {
-    rule: 'a client is told what is not so',
+    rule: 'a client gets a wrong result',
     property: 'executed-once',
     wrap: changed((_, effects) =>
       effects.map((effect) => (effect.type === 'respond' ? { ...effect, result: `${effect.result}!` } : effect)),
@@ -128,7 +128,7 @@ const brokenNodes: readonly { readonly rule: string; readonly property: Property
   },
 ];
 
-/** Of the founded cluster, as its machines were told of them; disks by node. */
+/** The initial members with their disks, collected from the first boot of each. */
 let voters: { from: MachineOptions['self']; disk: string }[] = [];
 
 describe('broken nodes are caught', () => {
@@ -156,7 +156,7 @@ describe('broken nodes are caught', () => {
   });
 });
 
-/** A core that is fed what cannot be may break an invariant of its own: what it told until then is judged. */
+/** A node with impossible input may throw on one of its own invariants. Returns the records up to that point. */
 function brokenRun(preset: Preset, seed: number, make: (options: MachineOptions) => Machine): readonly TraceRecord[] {
   const records: TraceRecord[] = [];
   const onRecord = (record: TraceRecord): void => {

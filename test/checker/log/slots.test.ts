@@ -1,3 +1,4 @@
+/** When the checker's slot ledger retires applied slots. */
 import { expect, test } from 'vitest';
 import { SlotLedger } from '../../../src/checker/log/slots.js';
 import type { Ballot, Slot } from '../../../src/paxos/ballot.js';
@@ -5,8 +6,8 @@ import type { Ballot, Slot } from '../../../src/paxos/ballot.js';
 const origin = { node: 0, incarnation: 1, sequence: 1, atMs: 0 } as never;
 const slot = 5 as Slot;
 
-/** A quick log applies thousands of slots before another replica tells of its votes. */
-test('a slot that was applied is kept whole until its votes are told', () => {
+/** A fast log applies thousands of slots before another replica reports its votes. */
+test('an applied slot is not retired until its votes are reported', () => {
   const ledger = new SlotLedger();
   const history = ledger.historyOf(slot);
   if (history === null) throw new Error('a new ledger lets go of nothing');
@@ -29,7 +30,7 @@ test('a slot that was applied is kept whole until its votes are told', () => {
   expect(ledger.retiredSlot(slot)).toEqual({ digest: 7, historyHash: 9 });
 });
 
-test('of votes that never come nobody waits for ever', () => {
+test('a slot whose votes are never reported is retired eventually', () => {
   const ledger = new SlotLedger();
   const history = ledger.historyOf(slot);
   if (history !== null) history.firstAppliedBy = { digest: 7, node: 0 as never, origin };

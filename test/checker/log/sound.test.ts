@@ -9,12 +9,12 @@ const both: readonly TraceLevel[] = ['steps', 'decisions'];
 const promise = { type: 'log-promised', ballot: b('1.0') } as const;
 const x = command(2, 'put a 2');
 
-describe.each(both)('a log that keeps the rules, told at level %s', (level) => {
+describe.each(both)('a correct log at level %s', (level) => {
   test('holds, with nothing pending', () => {
     expect(verdictOf(LogScript.served().told(level))).toMatchObject({ state: 'holds', unknown: [], pending: 0 });
   });
 
-  test('holds when a second leader adopts what may be chosen and fills a hole with a no-op', () => {
+  test('holds when a second leader adopts a value that may be chosen, and fills a gap with a no-op', () => {
     const script = LogScript.served();
     script.invokes(2, 'put a 2');
     const left = script.proposesLog('1.0', 2, [x]);
@@ -32,7 +32,7 @@ describe.each(both)('a log that keeps the rules, told at level %s', (level) => {
     expect(verdictOf(script.told(level))).toMatchObject({ state: 'holds', unknown: [], pending: 0 });
   });
 
-  test('holds when a replica starts again from its disk', () => {
+  test('holds when a replica restarts from its disk', () => {
     const script = LogScript.served();
     script.exits(r1);
     script.boots(r1, [
@@ -43,7 +43,7 @@ describe.each(both)('a log that keeps the rules, told at level %s', (level) => {
     expect(verdictOf(script.told(level))).toMatchObject({ state: 'holds', unknown: [], pending: 0 });
   });
 
-  test('says what is not checked', () => {
+  test('lists the properties that are not checked', () => {
     const { checked, notChecked } = verdictOf(LogScript.served().told(level));
     const onlyAtSteps = [
       'votes-kept',
