@@ -34,7 +34,7 @@ const ofDashboard = [
 ];
 const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 
-/** One table a group; keys that only answer a question explain themselves on the screen. */
+/** Returns one table for each group. Keys that only answer a prompt are left out, since the prompt explains them. */
 function keyTables(groups: readonly string[]): string {
   return groups
     .map((group) => {
@@ -48,7 +48,7 @@ function keyTables(groups: readonly string[]): string {
     .join('\n\n');
 }
 
-/** The rows of docs/figures.md whose first cell is bold: each figure is written there once, and copied. */
+/** Returns the rows of docs/figures.md whose first cell is bold. Each figure is kept there and copied to the README. */
 function headlines(): string {
   const rows = read('docs/figures.md')
     .split('\n')
@@ -80,7 +80,7 @@ test('the manual lists the presets, keys and figures that there are', async () =
   }
 });
 
-/** Each link of a page that leads nowhere in the project: to a file, or to a heading of one. */
+/** Returns the links of a page whose target file or heading does not exist in the project. */
 function brokenLinks(page: string, text: string): string[] {
   const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
   return links.filter((link) => {
@@ -99,7 +99,7 @@ const headingsOf = (text: string): string[] =>
       .replaceAll(' ', '-'),
   );
 
-test('every link between the pages leads somewhere, and README names every page', () => {
+test('every link between the pages has a target, and README links to every page', () => {
   const docs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
   const pages = [
     'README.md',

@@ -15,7 +15,7 @@ const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 const ofDecrees = ['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1'];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name).filter((name) => !ofDecrees.includes(name));
 
-describe('each preset of a log comes to what it expects', () => {
+describe('each preset of a replicated log meets its expectation', () => {
   test.each(isLong ? names : ['reconfigure'])('%s', async (name) => {
     const { code, stdout, stderr } = await run(name, '--headless');
     expect(code, `${stdout.slice(-2_000)}${stderr}`).toBe(0);

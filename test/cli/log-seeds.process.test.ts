@@ -15,15 +15,15 @@ import { presetNamed, presetsFolder } from '../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const seeds = isLong ? 50_000 : 1_000;
-/** One spell of faults and its healing at least, and on the whole half as much again. */
+/** Every seed has at least one period of faults and the recovery from it. The average seed is 50% longer. */
 const eventsOfSeedMin = 600;
 const eventsMin = 900 * seeds;
-/** Of what is there to be found. */
+/** Minimum number of decided slots, summed over all seeds. */
 const slotsMin = 10 * seeds;
-/** Of each preset at full size. */
+/** Number of seeds for each preset at full size. */
 const seedsOfFullSize = 20;
 const repeatEvery = 53;
-/** Seen in one seed of some two thousand. */
+/** Coverage goals that only about one seed in two thousand reaches. */
 const rare: readonly string[] = ['two changes of the members at once'];
 
 const all = await Promise.all((await listPresets(presetsFolder)).map(({ name }) => presetNamed(name)));
@@ -57,7 +57,7 @@ describe('presets of a log', () => {
     report = await startSeedPool({ ...options, cores: availableParallelism(), onReport: () => {} }).done;
   });
 
-  test('are there, and small copies of them have few commands', () => {
+  test('at least 16 exist, and their small copies have few commands', () => {
     expect(presets.length).toBeGreaterThanOrEqual(16);
     for (const { name, clients } of smallPresets) {
       const lanes = clients.flatMap(({ workload }) => (workload?.type === 'lanes' ? workload.lanes : []));
@@ -65,24 +65,24 @@ describe('presets of a log', () => {
     }
   });
 
-  test('small: violate no property, leave nothing unknown, answer everybody once healed, and give one trace', () => {
+  test('small copies pass every check, answer all clients after the faults, and are deterministic', () => {
     expect(failuresIn(report, presetOf, ' --small')).toEqual([]);
     expect(report.seeds).toBe(seeds);
     expect(report.repeated).toBe(Math.floor(seeds / repeatEvery));
   });
 
-  test('small: are as long as promised', () => {
+  test('small copies produce at least the minimum number of events and slots', () => {
     expect(report.fewestEvents).toBeGreaterThanOrEqual(eventsOfSeedMin);
     expect(report.events).toBeGreaterThanOrEqual(eventsMin);
     expect(report.decrees).toBeGreaterThan(slotsMin);
   });
 
-  test('small: show everything that should happen sometimes', () => {
+  test('small copies reach the coverage goals', () => {
     const asked = logCoverageGoals.filter((name) => isLong || !rare.includes(name));
     expect(asked.filter((name) => report.sightings[name] === undefined)).toEqual([]);
   });
 
-  test.runIf(isLong)('at full size: hold under random faults, too', async () => {
+  test.runIf(isLong)('full-size presets also pass every check under random faults', async () => {
     const fullSize = inTurn(presets);
     const last = seedsOfFullSize * presets.length;
     const options = { presetOf: fullSize, first: 1, last, repeatEvery: 0, keepGoing: true, workerScriptUrl: coreUrl };

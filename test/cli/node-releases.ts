@@ -5,10 +5,10 @@ import path from 'node:path';
 const all = ['20.19.0', '20.20.2', '22.12.0', '22.24.0', '24.0.0', '24.23.0'];
 const named = process.env.PAXOS_TUI_NODE_RELEASES?.split(' ') ?? [];
 
-/** Those that a test is to use: none unless they are asked for. */
+/** The releases to test. The list is empty unless PAXOS_TUI_NODE_RELEASES or PAXOS_TUI_LONG is set. */
 export const nodeReleases: readonly string[] = process.env.PAXOS_TUI_LONG === undefined ? named : all;
 
-/** Installs them below the folder. Returns the path of each, by its version. */
+/** Installs the releases below `folder`. Returns the path of each executable, by version. */
 export function installNodeReleases(folder: string, releases: readonly string[]): ReadonlyMap<string, string> {
   if (releases.length === 0) return new Map();
   const packageName = `node-${process.platform === 'darwin' ? 'bin-' : ''}${process.platform}-${process.arch}`;

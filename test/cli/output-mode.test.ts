@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { isAsciiWanted, isColourWanted } from '../../src/cli/output-mode.js';
 
 test.each([
-  ['nothing, into a pipe', true, {}, false],
+  ['no variables, writing to a pipe', true, {}, false],
   ['FORCE_COLOR=1', true, { FORCE_COLOR: '1' }, true],
   ['FORCE_COLOR=1 and NO_COLOR=1', true, { FORCE_COLOR: '1', NO_COLOR: '1' }, true],
   ['FORCE_COLOR=0', true, { FORCE_COLOR: '0' }, false],
@@ -13,7 +13,7 @@ test.each([
   expect(isColourWanted({ color }, environment)).toBe(isWanted);
 });
 
-test('a terminal has colours by itself, and a dumb one has none', () => {
+test('a terminal gets colours by default, unless TERM is dumb', () => {
   const { isTTY } = process.stdout;
   onTestFinished(() => {
     process.stdout.isTTY = isTTY;
@@ -33,6 +33,6 @@ test.each([
   [{ LANG: 'en_US.UTF-8', TERM: 'vt100' }, undefined, true],
   [{ LANG: 'en_US.UTF-8', TERM: 'xterm' }, true, true],
   [{ LC_ALL: 'C', TERM: 'xterm' }, false, false],
-])('plain characters in %o with --ascii %s', (environment, ascii, isWanted) => {
+])('chooses ASCII or Unicode for the environment %o with --ascii %s', (environment, ascii, isWanted) => {
   expect(isAsciiWanted(ascii === undefined ? {} : { ascii }, environment)).toBe(isWanted);
 });

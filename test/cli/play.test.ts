@@ -28,7 +28,7 @@ describe('the walk through a scenario is printed', () => {
     expect(stdout).toBe(readFileSync(new URL('golden/play-case-1.txt', import.meta.url), 'utf8'));
   });
 
-  test('of any scenario, with other nodes than friends', async () => {
+  test('for a scenario with ordinary nodes instead of friends', async () => {
     const scenario = path.join(import.meta.dirname, '../../scenarios/basics/one-value-is-chosen.txt');
     const { code, stdout } = await runHere('play', scenario);
     expect(await runHere('play', 'one-value-is-chosen')).toMatchObject({ code, stdout });
@@ -39,7 +39,7 @@ describe('the walk through a scenario is printed', () => {
     expect(stdout).toMatch(/Safety holds: no property was violated\.\n$/);
   });
 
-  test('of a log: its commands, each with what the world answered', async () => {
+  test('for a replicated log, as each command followed by its output', async () => {
     const log = file('log.txt', '# A log.\ncluster replicas=3 clients=1\n\nlead r0\n');
     const { code, stdout } = await runHere('play', log);
     expect(code).toBe(0);
@@ -47,14 +47,14 @@ describe('the walk through a scenario is printed', () => {
   });
 
   test.each(['a-doubled-vote-counts-once', 'a-new-leader-fills-holes-with-no-ops'])(
-    'of the shipped scenario %s, too',
+    'for the shipped scenario %s',
     async (name) => {
       const { code, stdout } = await runHere('play', name);
       expect([code, stdout.startsWith('# ')]).toEqual([0, true]);
     },
   );
 
-  test('what follows from a forged message is called neither safe nor violated', async () => {
+  test('safety is reported as unknown after a forged message', async () => {
     const forged = ['cluster friends=Amy,Ben', 'inject Amy->Ben decision 1.Amy = Jaws', 'deliver Amy->Ben decision'];
     const { code, stdout } = await runHere('play', file('forged.txt', `${forged.join('\n\n')}\n`));
     expect(code).toBe(0);

@@ -1,3 +1,4 @@
+/** The behaviour that the single-decree presets demonstrate, and runs from users' own files, with real processes. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,14 +13,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 type Told<Type extends Effect['type']> = Effect & { readonly type: Type };
 
-/** Effects of one type over the whole trace, in no order. */
+/** Returns all effects of one type in the trace, in no particular order. */
 function effectsOf<Type extends Effect['type']>(stdout: string, type: Type): Told<Type>[] {
   return recordsOf(stdout).flatMap((record) =>
     record.kind === 'step' ? record.effects.filter((effect): effect is Told<Type> => effect.type === type) : [],
   );
 }
 
-/** What each proposer prepared, in order. */
+/** Returns the ballots for which each proposer sent a prepare, in order. */
 function ballotsIn(stdout: string): Map<number, string[]> {
   const ballots = new Map<number, string[]>();
   for (const { message } of effectsOf(stdout, 'send')) {
@@ -45,9 +46,10 @@ function crashesIn(stdout: string): number[] {
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 
 describe('the presets show what they teach', () => {
-  // How often depends on the machine; the simulator counts it. An accept that takes so long is overtaken on any.
+  // The number of pre-emptions depends on the machine, so only the simulator counts them. With a delay of 600 ms, an
+  // accept is overtaken on any machine.
   test.each(isLong ? ['full', 'fast', 'normal'] : ['full'])(
-    'duel at pace %s: a ballot follows another only if the rival pre-empted it, and one value is decided',
+    'duel at pace %s: a proposer starts a new ballot only after it was pre-empted, and one value is decided',
     async (pace) => {
       const { code, stdout } = await run('duel', '--json', '--pace', pace, '--set', 'rules[0].delay=600ms');
       expect(code).toBe(0);
@@ -61,18 +63,19 @@ describe('the presets show what they teach', () => {
     },
   );
 
-  test('minority: nothing is decided, and it is said why', async () => {
-    const seconds = isLong ? 5 : 2; // As long as the preset has it, or the clients' longest wait a few times.
+  test('minority: nothing is decided, and the output explains why', async () => {
+    const seconds = isLong ? 5 : 2; // The preset's own duration, or a few of the clients' longest timeouts.
     const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
     expect(code).toBe(0);
     expect(stdout).toContain(`\nthe expectation held: nothing was decided for ${seconds} s, as expected\n`);
     expect(stdout).toMatch(/^why: a2, a3 and a4 are down: 2 of 5 acceptors can vote, but a quorum needs 3$/m);
   });
 
-  test('crash-phase-1: decided all the same, after a client of the dead proposer moved on', async () => {
+  test('crash-phase-1: a value is decided after a client of the crashed proposer fails over', async () => {
     const { code, stdout } = await run('crash-phase-1', '--json');
     expect(code).toBe(0);
-    // The acceptors crash at the prepare that reaches them, so it may be decided before; the simulator counts them.
+    // An acceptor crashes only when a prepare reaches it, and the value may be decided before that. So only the
+    // simulator counts the crashes.
     expect(crashesIn(stdout)).toContain(1);
     expect([1, 3, 4]).toEqual(expect.arrayContaining(crashesIn(stdout)));
     const promised = recordsOf(stdout).flatMap((record) =>
@@ -87,7 +90,7 @@ describe('the presets show what they teach', () => {
   });
 });
 
-describe('people’s own files', () => {
+describe('users’ own files', () => {
   test('run.sh is started as the cluster that it describes, on its ports', async () => {
     const ports = await findFreePorts(4);
     const hosts = hostsWith(ports).map((line, index) => `echo "${line}" ${index === 0 ? '>' : '>>'} hosts.txt`);
@@ -103,7 +106,7 @@ describe('people’s own files', () => {
     expect(decisionsOf(recordsOf(stdout)).get(3 as never)).toEqual(new Set(['210']));
   });
 
-  test('hosts.txt gives the nodes; its clients wait, which is said before anything is started', async () => {
+  test('hosts.txt defines the nodes; a headless run is refused unless a client has a value', async () => {
     const file = path.join(folder, 'hosts.txt');
     writeFileSync(file, `${hostsWith(await findFreePorts(4)).join('\n')}\n`);
     expect(await run(file, '--headless')).toEqual({

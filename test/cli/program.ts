@@ -12,7 +12,7 @@ import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 
-/** How soon a guard gets its turn is the machine's doing: only what stays for good takes so long. */
+/** Time limit for the cleanup. It is long, since a busy machine may delay the guard. Only a real leak reaches it. */
 const leftMs = 60_000;
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
@@ -23,27 +23,27 @@ export type Program = {
   readonly stdout: () => string;
   readonly stderr: () => string;
   readonly exit: Promise<Exit>;
-  /** Settles when stdout matches; rejects if the program ends without. */
+  /** Resolves when stdout matches. Rejects if the program exits before that. */
   waitFor(pattern: RegExp): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
-  /** Settles at once when it has written down that so many workers are spawned: it is just spawning the next one. */
+  /** Resolves as soon as the trace shows `count` spawned workers, while the program is spawning the next one. */
   untilSpawned(count: number): Promise<void>;
-  /** Ids of processes that it started and that are still there. */
+  /** Returns the ids of the program's processes that are still running. */
   left(): number[];
-  /** Settles when nothing is left: no process, no folder of a run. Rejects if something is left after a minute. */
+  /** Resolves when all its processes and run folders are gone. Rejects if any remain after a minute. */
   nothingLeft(): Promise<void>;
 };
 
 const temporaries: string[] = [];
 
-/** Also removes what is left of tests that failed, or ended a program otherwise than in order. */
+/** Also removes the leftovers of tests that failed, or that did not stop their program gracefully. */
 export function removeTemporaryFolders(): void {
   for (const folder of temporaries.splice(0)) rmSync(folder, { recursive: true, force: true });
 }
 
 export function start(
   words: readonly string[],
-  /** `isGroup`: signals reach all that it starts in its process group. */
+  /** `isGroup`: starts the program in its own process group, and sends signals to the whole group. */
   options: { readonly shell?: string; readonly cwd?: string; readonly isGroup?: boolean } = {},
 ): Program {
   const temporary = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -100,14 +100,14 @@ export function start(
       const deadline = Date.now() + leftMs;
       while (left().length > 0 || runFolders(temporary).length > 0) {
         if (Date.now() > deadline) throw new Error(`left: ${[...left(), ...runFolders(temporary)].join(', ')}`);
-        await delay(20); // Their ends are nobody's event here: they are not our children.
+        await delay(20); // Polls: the processes are not our children, so we get no exit event.
       }
       rmSync(temporary, { recursive: true });
     },
   };
 }
 
-/** Runs it to its end and checks that nothing is left of it. */
+/** Runs the program until it exits, and checks that it leaves no process or run folder behind. */
 export async function run(...words: string[]) {
   const program = start(words);
   const { code } = await program.exit;
@@ -122,7 +122,7 @@ export function recordsOf(stdout: string): TraceRecord[] {
     .map((line) => toCurrentRecord(JSON.parse(line)));
 }
 
-/** What each node decided in decree 0; a node that decided two values has both. */
+/** Returns the values that each node decided in decree 0. A node that decided two values has both in its set. */
 export function decisionsOf(records: readonly TraceRecord[]): Map<NodeId, Set<string>> {
   const decisions = new Map<NodeId, Set<string>>();
   for (const record of records) {
@@ -136,7 +136,7 @@ export function decisionsOf(records: readonly TraceRecord[]): Map<NodeId, Set<st
   return decisions;
 }
 
-/** Linux tells every process's environment to its own user. */
+/** Returns the ids of processes with this environment entry. Linux lets a user read that of their own processes. */
 export function processesWith(variable: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -145,7 +145,7 @@ export function processesWith(variable: string): number[] {
       try {
         return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(variable);
       } catch {
-        return false; // Gone meanwhile, or not ours to read.
+        return false; // The process has exited, or belongs to another user.
       }
     });
 }

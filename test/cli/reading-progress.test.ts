@@ -1,7 +1,8 @@
+/** The progress line that is shown while a recording is read. */
 import { expect, test } from 'vitest';
 import { readingProgressText } from '../../src/cli/recordings/read-with-progress.js';
 
-test('a recording on its way says how much is read, and how long the rest will take', () => {
+test('the progress line shows how much of a recording is read, and the remaining time', () => {
   expect(readingProgressText(250_000_000, 1_000_000_000, 10_000)).toBe(
     '[###---------] 250 of 1,000 MB read, 30 s left',
   );

@@ -50,7 +50,7 @@ function disagreement(): TraceScript {
   return script;
 }
 
-/** Two of three acceptors are gone when p0 has the promise of the third. */
+/** Two of three acceptors exit after p0 has received the promise of the third. */
 function nobodyVotes(preset: ReturnType<typeof presetOf>): TraceScript {
   const script = new TraceScript(preset);
   for (const node of [0, 1, 2, 3, 4, 5, 6]) {
@@ -62,7 +62,7 @@ function nobodyVotes(preset: ReturnType<typeof presetOf>): TraceScript {
   return script.exits(a3).exits(a4);
 }
 
-/** A log whose run told so much, and nothing more of it. */
+/** Writes the recording of a replicated log with this trace level. It has only the `run` and `end` records. */
 function toldBy(trace: TraceLevel): string {
   const { records } = LogScript.served();
   const [first] = records;
@@ -110,7 +110,7 @@ describe('why', () => {
 test.each([
   ['decisions', 'safety holds: no property was violated'],
   ['counters', 'safety was not checked: only statistics were recorded, not the events themselves'],
-] as const)('check of a run that told %s says how much it can say', async (trace, closing) => {
+] as const)('check reports what it could not verify at trace level %s', async (trace, closing) => {
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
   expect(stdout).toContain(
@@ -134,14 +134,14 @@ describe('export', () => {
     expect(readFileSync(out, 'utf8')).toBe(stdout);
   });
 
-  test('as svg it begins with the first request, unless --from says otherwise', async () => {
+  test('an svg begins with the first request, unless --from is given', async () => {
     const { stdout } = await runHere('export', duel, '--as', 'svg');
     expect(stdout).toMatch(/>wants left</);
     expect(stdout).not.toMatch(/>token \d/);
     expect((await runHere('export', duel, '--as', 'svg', '--from', '0ms')).stdout).toMatch(/>token \d/);
   });
 
-  test('of a window and some nodes is a part of the whole', async () => {
+  test('--from, --to and --node select a part of the run', async () => {
     const { stdout } = await runHere(
       'export',
       duel,
@@ -162,7 +162,7 @@ describe('export', () => {
     ]);
   });
 
-  test('of too much says which window would do, and that window does', async () => {
+  test('too many messages are refused with a suggested time window, and that window fits', async () => {
     const { records } = await simulated('run2', 1, 10_000, { lossRatio: 0.3 });
     const large = recording('large', records);
     const { code, stderr } = await runHere('export', large, '--as', 'mermaid');
@@ -173,7 +173,7 @@ describe('export', () => {
   });
 });
 
-test('a text that is too long for Mermaid says so, with a window that fits', async () => {
+test('a text that is too long for Mermaid is refused with a time window that fits', async () => {
   const long = (text: string): string => text.replaceAll(/"value":"\w+"/g, `"value":"${';'.repeat(140)}"`);
   const records = readFileSync(duel, 'utf8').trimEnd().split('\n');
   const file = recording(
@@ -189,20 +189,20 @@ test('a text that is too long for Mermaid says so, with a window that fits', asy
   expect(stdout.length).toBeLessThanOrEqual(50_000);
 });
 
-test('a reader that begins when all is said still gets all of it', async () => {
+test('a reader that starts only after the verdict was printed still receives all output', async () => {
   const file = path.join(folder, 'long');
   await runHere('sim', 'reconfigure', '--record', file);
   const whole = readFileSync(file, 'utf8');
-  expect(whole.length).toBeGreaterThan(512 * 1024); // More than a pipe holds, and the streams at its ends.
+  expect(whole.length).toBeGreaterThan(512 * 1024); // More than the pipe and its streams can buffer.
   const program = spawn(process.execPath, [mainPath, 'replay', file, '--json'], { stdio: ['ignore', 'pipe', 'pipe'] });
   let said = '';
-  while (!said.includes('seed ')) said += String(await once(program.stderr, 'data')); // The verdict, its last words.
+  while (!said.includes('seed ')) said += String(await once(program.stderr, 'data')); // The verdict comes last.
   let read = '';
   for await (const chunk of program.stdout.setEncoding('utf8')) read += chunk;
   expect(read.length).toBe(whole.length);
 });
 
-describe('what cannot be answered is refused in one sentence with exit code 2', () => {
+describe('an invalid request is refused in one sentence with exit code 2', () => {
   test.each([
     [['why', 'none'], 'none: there is no such file'],
     [['why', 'package.json'], 'package.json is not a recording: its first line does not describe a run'],

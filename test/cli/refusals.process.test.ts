@@ -10,7 +10,7 @@ import { mainPath, run, start } from './program.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.each(['gallery', 'presets', 'sim run2'])('a full disk under the output of %s is no success', async (words) => {
+test.each(['gallery', 'presets', 'sim run2'])('%s fails if its output goes to a full disk', async (words) => {
   const program = start([], { shell: `'${process.execPath}' '${mainPath}' ${words} > /dev/full` });
   const { code } = await program.exit;
   const stderr = program.stderr();
@@ -36,18 +36,18 @@ test('a port that is in use is named, and no process is started', async () => {
   expect(stderr).toBe(`paxos-tui: UDP port ${port} of 127.0.0.1 is in use\n`);
 });
 
-test('the run goes headless by itself, with a note on stderr', async () => {
+test('without a terminal a run is headless, with a note on stderr', async () => {
   const { code, stdout, stderr } = await run('run');
   expect(code).toBe(0);
   expect(stdout).toContain('the expectation held: 210 is decided');
   expect(stderr).toBe('paxos-tui: no terminal: running with --headless\n');
 });
 
-test('a list of presets cannot be shown', async () => {
+test('without a terminal and without arguments the program exits with code 2', async () => {
   expect((await run()).code).toBe(2);
 });
 
-test('a reader that goes away before the first line is no fault', async () => {
+test('no error is printed if the reader of stdout exits before the first line', async () => {
   const program = start([], { shell: `'${process.execPath}' '${mainPath}' presets | true` });
   await program.exit;
   expect(program.stderr()).toBe('');

@@ -1,4 +1,4 @@
-/** For each file of tests with processes, which share what they have loaded: removes the folders of their programs. */
+/** Removes the programs' temporary folders after each process test file. These files share their loaded modules. */
 import { afterAll } from 'vitest';
 import { removeTemporaryFolders } from './program.js';
 

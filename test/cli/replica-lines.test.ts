@@ -33,8 +33,8 @@ const told = (...steps: readonly (readonly Effect[])[]): string[] => {
   return steps.flatMap((effects) => lines.formatStep(timer, effects));
 };
 
-describe('who is there and who leads', () => {
-  test('for whom it waits is told when it changes', () => {
+describe('membership and leadership', () => {
+  test('a replica prints which replicas it waits for, whenever that set changes', () => {
     const waiting = (...ids: number[]): Effect => ({ type: 'blocked', nodes: ids.map(nodeId) });
     expect(told([waiting(1, 2)], [waiting(1, 2)], [waiting(2)], [])).toEqual([
       'waiting for replicas 1 and 2',
@@ -42,7 +42,7 @@ describe('who is there and who leads', () => {
     ]);
   });
 
-  test('a change of the members that waits is told with those who do not answer', () => {
+  test('a delayed membership change is printed with the replicas that do not answer', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
       'delays a command (members add 3:0123… remove 1) until enough of replica 2 and replica 3 answer; ' +
@@ -50,13 +50,13 @@ describe('who is there and who leads', () => {
     ]);
   });
 
-  test('one that keeps another log is told, with what to do', () => {
+  test('a replica with the log of another run is reported, with advice', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
       'replica 3 has the log of another run of this cluster: to let it join, stop replica 3 and empty its folder',
     ]);
   });
 
-  test('one that asks to join, and never says whether it knows members, is of an older version', () => {
+  test('a replica that asks to join but never answers a bootstrap probe is reported as outdated', () => {
     const lines = createReplicaOutput(nodeId(0));
     const hear = (from: number, message: Message): string[] => {
       const asks: Effect = {
@@ -78,7 +78,7 @@ describe('who is there and who leads', () => {
     expect(answered.flat()).toEqual([]);
   });
 
-  test('the first members, and later ones', () => {
+  test('the initial configuration and later ones are printed', () => {
     const configured = (number: number, from: number, ...ids: number[]): Effect => ({
       type: 'configured',
       configuration: {
@@ -94,7 +94,7 @@ describe('who is there and who leads', () => {
     ]);
   });
 
-  test('a disk that is not the one that the members know has no seat', () => {
+  test('a replica whose disk differs from that in the configuration prints that it cannot vote', () => {
     const member = { node: nodeId(0), seat: nodeId(0), disk: 'a'.repeat(16) };
     const quorums = { phase1: 1, phase2: 1 };
     const configured: Effect = {
@@ -114,7 +114,7 @@ describe('who is there and who leads', () => {
     );
   });
 
-  test('a newcomer learns who keeps the log, and cannot say that all members are running', () => {
+  test('a joining node prints the members, but does not claim that all of them are running', () => {
     const members = [1, 2].map((id) => ({ node: nodeId(id), seat: nodeId(id), disk: '0'.repeat(16) }));
     const configuration = { number: 0, from: slot(0), members, quorums: { phase1: 2, phase2: 1 } };
     const lines = createReplicaOutput(nodeId(0));
@@ -122,7 +122,7 @@ describe('who is there and who leads', () => {
     expect(lines.formatStep(timer, [{ type: 'configured', configuration }])[0]).toBe('replicas 1 and 2 keep the log');
   });
 
-  test('leading oneself, following another by the node of its seat, hearing none', () => {
+  test('a replica prints when it campaigns, leads, follows a re-added replica, or loses the leader', () => {
     expect(
       told(
         [{ type: 'scout', ballot: ballot(1, 0), from: slot(0) }],
@@ -142,7 +142,7 @@ describe('who is there and who leads', () => {
   });
 });
 
-test('whoever asks for promises leads once it speaks as a leader', () => {
+test('a candidate is printed as the leader only after its first heartbeat', () => {
   const lines = createReplicaOutput(nodeId(0));
   const from = (message: Message): Input => ({ type: 'message', from: nodeId(2), message });
   const follow = { type: 'leader-changed', ballot: ballot(3, 2) } as const;
@@ -154,8 +154,8 @@ test('whoever asks for promises leads once it speaks as a leader', () => {
   expect(lines.formatStep(heartbeat, [])).toEqual([]);
 });
 
-describe('what it executed', () => {
-  test('each slot when it is applied, the history after every second one', () => {
+describe('applied slots', () => {
+  test('each slot is printed when it is applied, and the history hash after every second slot', () => {
     expect(
       told(
         [decide(1, batch('ho'))],
@@ -165,7 +165,7 @@ describe('what it executed', () => {
     ).toEqual(['slot 0: hello, hi', 'slot 1: ho', 'EXECUTION HISTORY SEQ NUM 2 HASH 000000cd', 'slot 2: a\\x1b[2Jb']);
   });
 
-  test('no-ops in a row in one line', () => {
+  test('consecutive no-ops are printed in one line', () => {
     const noOps = [0, 2, 3].flatMap((number) => [decide(number, noOp), applied(number, 1)]);
     expect(told([...noOps.slice(0, 2), decide(1, batch('a')), applied(1, 2), ...noOps.slice(2)])).toEqual([
       'slot 0: no-op',
@@ -175,7 +175,7 @@ describe('what it executed', () => {
     ]);
   });
 
-  test('what comes from disk is told in one line, with its history', () => {
+  test('slots recovered from disk or installed from a snapshot are summarised in one line', () => {
     const lines = createReplicaOutput(nodeId(0));
     const effects = [decide(0, batch('a')), applied(0, 5), decide(1, batch('b')), applied(1, 6)];
     expect(lines.formatStep(boot, effects)).toEqual([

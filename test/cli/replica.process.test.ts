@@ -1,3 +1,4 @@
+/** `paxos-tui replica`: replicas that are started by hand, as real processes. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -26,7 +27,7 @@ function replica(id: number, ...words: readonly string[]): Program {
   return program;
 }
 
-/** Each as a message of its own, answered before the next one. */
+/** Sends each text as a separate chat message. Each message is answered before the next one is sent. */
 async function said(...texts: readonly string[]): Promise<void> {
   const words = ['client', '--config', config, '--name', 'Ann'].map((word) => `'${word}'`).join(' ');
   const shell = `printf '%s\\n' ${texts.join(' ')} | '${process.execPath}' '${mainPath}' ${words}`;
@@ -35,8 +36,8 @@ async function said(...texts: readonly string[]): Promise<void> {
   expect(await client.exit, client.stderr()).toMatchObject({ code: 0 });
 }
 
-describe('what cannot be started is refused in one sentence', () => {
-  test('one that runs already, and a disk of another cluster', async () => {
+describe('a replica that cannot start is refused in one sentence', () => {
+  test('if it is already running, or if its disk belongs to another cluster', async () => {
     const [port] = /\d+/.exec(readFileSync(config, 'utf8')) ?? [];
     const first = replica(0);
     await first.waitFor(/listens on port/);
@@ -55,7 +56,7 @@ describe('what cannot be started is refused in one sentence', () => {
           'which was started with a different config file .*\\n$',
       ),
     );
-    // With a disk of its own it runs, and the others say why they wait for it all the same.
+    // With empty storage, a replica with another --app starts. The others print why they refuse its datagrams.
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
       /^a datagram from \S+ was refused: other cluster; start all replicas and clients with the same config file, --f and --app$/m,
@@ -64,7 +65,7 @@ describe('what cannot be started is refused in one sentence', () => {
 });
 
 describe('three replicas', () => {
-  test('what is killed comes back with all that it knew, and every chat log is the same', async () => {
+  test('a killed replica recovers from its disk, and all chat logs are equal', async () => {
     const place = ['--log-dir', path.join(folder, 'chat', 'logs')];
     const all = [0, 1, 2].map((id) => replica(id, ...place));
     await Promise.all(all.map((each) => each.waitFor(/^(?:leads with|follows replica)/m)));
@@ -84,7 +85,7 @@ describe('three replicas', () => {
     }
   });
 
-  test('each says for whom it waits, and then who keeps the log and who leads', async () => {
+  test('each prints which replicas it waits for, then the members and the leader', async () => {
     const first = replica(0);
     await first.waitFor(/^waiting for replicas 1 and 2$/m);
     const second = replica(1);

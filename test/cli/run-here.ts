@@ -8,7 +8,7 @@ import { installationAt } from '../../src/cli/installation.js';
 
 const installation = installationAt(new URL('../../dist/main.js', import.meta.url).href);
 
-/** Each call ends before the next one begins: it takes all that this process writes. */
+/** Calls must not overlap, since each one captures all output of this process. */
 export async function runHere(...words: readonly string[]) {
   const written = { stdout: '', stderr: '' };
   const spies = (['stdout', 'stderr'] as const).map((stream) =>

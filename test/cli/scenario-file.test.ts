@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const text = '# für alle\ncluster friends=Zoë,Ben,Cal\n';
 
-test('is read from UTF-16, and is not guessed from an older code page', async () => {
+test('a scenario is read from UTF-16, but a command in Latin-1 is refused', async () => {
   const file = path.join(folder, 'mine.txt');
   writeFileSync(file, Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le'));
   expect(await readScenarioText(file)).toEqual({ ok: true, text });

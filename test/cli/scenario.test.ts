@@ -24,7 +24,7 @@ function file(name: string, text: string): string {
 }
 
 describe('a scenario', () => {
-  test('that is as written is printed with the answers of the world', async () => {
+  test('whose output matches the file is printed with that output', async () => {
     expect(await runHere('scenario', scenario)).toEqual({
       code: 0,
       stdout: right,
@@ -32,7 +32,7 @@ describe('a scenario', () => {
     });
   });
 
-  test('with another answer than written is shown with file and line, and ends with 1', async () => {
+  test('whose output differs is shown with file and line, and exits with 1', async () => {
     const wrong = file('wrong.txt', right.replace('a1 -> p0 promise 1.p0', 'a1 -> p0 promise 2.p0'));
     const { code, stdout, stderr } = await runHere('scenario', '--quiet', wrong);
     expect(code).toBe(1);
@@ -44,7 +44,7 @@ describe('a scenario', () => {
     expect(stderr).toContain('the answers to 1 of 12 commands differ from the file; use --write to update it');
   });
 
-  test('is rewritten by --write, and then as written', async () => {
+  test('is rewritten by --write, and then passes', async () => {
     const wrong = file('rewritten.txt', right.replace('a1 -> p0 promise 1.p0', 'a1 -> p0 promise 2.p0'));
     expect(await runHere('scenario', '--quiet', '--write', wrong)).toMatchObject({
       code: 0,
@@ -54,7 +54,7 @@ describe('a scenario', () => {
     expect((await runHere('scenario', '--quiet', wrong)).code).toBe(0);
   });
 
-  test('without answers has nothing to compare with, and --write fills them in', async () => {
+  test('without expected output passes, and --write adds the output', async () => {
     const bare = file('bare.txt', 'cluster acceptors=1 clients=1\npropose c3 value=x\n');
     const played = await runHere('scenario', '--quiet', bare);
     expect(played).toMatchObject({
@@ -65,7 +65,7 @@ describe('a scenario', () => {
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');
   });
 
-  test('is played whatever became of the one before; the gravest exit code counts', async () => {
+  test('runs even if an earlier one failed; the most severe exit code is returned', async () => {
     const bad = file('bad.txt', '# A slip.\nclutser acceptors=3\n');
     const { code, stdout, stderr } = await runHere('scenario', bad, path.join(folder, 'none.txt'), scenario);
     expect(code).toBe(2);
@@ -97,7 +97,7 @@ describe('the shipped scenarios', () => {
     expect(stdout).toContain('  a-promise-survives-a-crash\n      An acceptor writes a promise to disk before');
   });
 
-  test('are listed as one object a line with --json', async () => {
+  test('are listed as one JSON object per line with --json', async () => {
     const { stdout } = await runHere('scenario', '--json');
     const listed = stdout
       .trim()
@@ -107,7 +107,7 @@ describe('the shipped scenarios', () => {
     expect(listed.find(({ name }) => name === 'one-value-is-chosen')).toMatchObject({ topic: 'basics' });
   });
 
-  test('are played by name, alone or behind the topic', async () => {
+  test('are run by name, with or without the topic as a prefix', async () => {
     const played = await runHere('scenario', 'one-value-is-chosen');
     expect(played).toMatchObject({
       code: 0,
@@ -136,7 +136,7 @@ describe('the shipped scenarios', () => {
     ['one-value-is-chose', 'there is no scenario one-value-is-chose; did you mean one-value-is-chosen?'],
     ['x', 'there is no scenario x; run "paxos-tui scenario" for a list'],
     ['./one-value-is-chosen', './one-value-is-chosen: there is no such file'],
-  ])('%s is none of them', async (name, sentence) => {
+  ])('do not include %s, which is refused', async (name, sentence) => {
     expect(await runHere('scenario', name)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
   });
 

@@ -38,7 +38,7 @@ function failure(state: Verdict['state'], outcome: 'held' | 'failed', otherHash:
 }
 
 describe('the progress line', () => {
-  test('has seeds, time left, rates, events and what was seen', () => {
+  test('shows seeds, time left, rates, events and coverage goals', () => {
     expect(seedsProgressText(half, 10_000, 50_000)).toBe(
       '[######------] 5,000 of 10,000 seeds, 50 s left, 100 seeds/s, 12,345,678 events, 246,914/s, 2 of 26 goals',
     );
@@ -48,12 +48,12 @@ describe('the progress line', () => {
     expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 goals');
   });
 
-  test('tells failures early, where a narrow terminal still shows them', () => {
+  test('shows failures near the start, where a narrow terminal does not cut them off', () => {
     const failing = { ...half, failures: [failure('violated', 'held', null)] };
     expect(seedsProgressText(failing, 10_000, 50_000)).toContain('5,000 of 10,000 seeds, 1 FAILED, 50 s left');
   });
 
-  test('is drawn over on a terminal, cut to its width, and taken away at the end', () => {
+  test('is redrawn in place on a terminal, cut to its width, and erased at the end', () => {
     const written: string[] = [];
     const output = { isTTY: true, columns: 31, write: (text: string) => written.push(text) > 0 };
     const progress = createSeedsProgress(10_000, output, () => 0);
@@ -63,7 +63,7 @@ describe('the progress line', () => {
     expect(written.join('')).toBe('\r[######------] 5,000 of 10,000\u001B[K\r\u001B[K');
   });
 
-  test('is a plain line every ten seconds elsewhere', () => {
+  test('is printed as a plain line every ten seconds without a terminal', () => {
     const lines: string[] = [];
     let nowMs = 0;
     const output = { isTTY: false, columns: 0, write: (text: string) => lines.push(text) > 0 };
@@ -94,8 +94,8 @@ const keptOf = (first: number, next: number, change: Partial<SeedsReportFile> = 
   ...change,
 });
 
-describe('what is kept of seeds', () => {
-  test('adds up to the same in whatever order its parts come', () => {
+describe('a report of seeds', () => {
+  test('is the same in whatever order its parts are merged', () => {
     const parts = [
       keptOf(1, 30, { sightings: { 'a duel': 2 } }),
       keptOf(30, 70),
@@ -109,7 +109,7 @@ describe('what is kept of seeds', () => {
     expect(missingSeedLines(whole)).toEqual([]);
   });
 
-  test('says which seeds nobody ran', () => {
+  test('lists the seeds that were not run', () => {
     const kept = mergeReports(keptOf(11, 20), keptOf(50, 60));
     expect(missingSeeds(kept)).toEqual([
       { first: 1, last: 10 },
@@ -119,7 +119,7 @@ describe('what is kept of seeds', () => {
     expect(missingSeedLines(kept)).toEqual(['there are no results for 81 seeds (1..10, 20..49, 60..100)']);
   });
 
-  test('keeps the lowest failures, and the worst for the exit code', () => {
+  test('keeps the failures with the lowest seeds, and the worst one for the exit code', () => {
     const failed = (seed: number, code: number) =>
       keptOf(seed, seed + 1, { failed: 1, failures: [{ seed, code, lines: [`seed ${seed} FAILED`] }] });
     const seeds = Array.from({ length: 40 }, (_, index) => failed(40 - index, index === 2 ? 1 : 3));
@@ -165,7 +165,7 @@ describe('the summary', () => {
 describe('the exit code of many seeds', () => {
   test.each([
     ['nothing failed', [], 0],
-    ['a violation weighs most', [failure('holds', 'failed', 'b'), failure('violated', 'held', null)], 1],
+    ['a violation has the highest priority', [failure('holds', 'failed', 'b'), failure('violated', 'held', null)], 1],
     ['then two runs of one seed that differ', [failure('holds', 'failed', null), failure('holds', 'held', 'b')], 70],
     ['then no decision in time', [failure('unknown', 'held', null), failure('holds', 'failed', null)], 3],
     ['then a verdict that is unknown', [failure('unknown', 'held', null)], 4],

@@ -27,11 +27,11 @@ afterAll(() => {
 type Setting = {
   readonly clients: number;
   readonly messages: number;
-  /** Replicas that die before anything is proposed. */
+  /** Replicas that are killed before anything is proposed. */
   readonly before?: readonly number[];
-  /** The first leader dies once something is executed. */
+  /** Whether the first leader is killed after it has applied a slot. */
   readonly leaderDies?: boolean;
-  /** Words for every replica. */
+  /** Additional command-line arguments for every replica. */
   readonly words?: readonly string[];
 };
 
@@ -87,7 +87,7 @@ test.skipIf(bridge === null).each(settings)(
     }
     for (const client of asked) expect((await client.exit).code, client.stdout()).toBe(0);
 
-    // All keep one order: whoever has this has what was said before.
+    // The log has one order, so a replica that has applied this message has applied all earlier ones.
     const last = at(count - 1, "echo 'that was all' | ", 'client', ...own, '--name', 'last');
     expect((await last.exit).code, last.stdout()).toBe(0);
     const all = [...said.flatMap((lines, client) => lines.map((line) => `c${client}: ${line}`)), 'last: that was all'];

@@ -25,7 +25,7 @@ async function shrunk(wishes: Wishes): Promise<{ readonly code: number; readonly
   return { code, stdout };
 }
 
-test('a failing seed is told before and after, and then as a scenario with its verdict', async () => {
+test('--shrink prints the size before and after, then a scenario with its verdict', async () => {
   const { code, stdout } = await shrunk({});
   expect(code).toBe(1);
   const [headline = '', blank, ...scenario] = stdout.split('\n');
@@ -41,7 +41,7 @@ test('a failing seed is told before and after, and then as a scenario with its v
   expect(replay).toMatchObject({ ok: true, text: scenario.join('\n') });
 });
 
-test('--out writes the scenario, --json has it in one object', async () => {
+test('--out writes the scenario to a file, and --json includes it in one object', async () => {
   const out = path.join(folder, 'shrunk.txt');
   expect(await shrunk({ out })).toMatchObject({
     code: 1,

@@ -13,7 +13,7 @@ import { runHere } from './run-here.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Thirty clients, each with so many operations. */
+/** Writes a preset with thirty clients that each send `times` operations. Returns its path. */
 function operationsOf(times: number): string {
   const file = path.join(folder, `times${times}.yaml`);
   const clients = `clients: [{ count: 30, times: ${times}, lanes: [[put a 1]] }]`;
@@ -22,7 +22,7 @@ function operationsOf(times: number): string {
 }
 
 describe('one seed', () => {
-  test('is told message by message, with its verdict, and the same bytes each time', async () => {
+  test('is printed message by message with its verdict, and the output is identical each time', async () => {
     const first = await run('sim', 'run3', '--seed', '6');
     expect(first).toMatchObject({ code: 0, stderr: '' });
     expect(first.stdout).toMatch(/^ {3}0\.\d{3} {5}p0 -> a2 {2}prepare 1\.p0$/m);
@@ -39,13 +39,13 @@ describe('one seed', () => {
     expect((await runHere('sim', own)).stdout).toContain('seed 6 (repeat with --seed 6)\n');
   });
 
-  test('has the same values each time, where clients draw them', async () => {
+  test('gives the same output each time, even if clients draw random values', async () => {
     const first = await runHere('sim', 'multicast', '--seed', '6');
     expect(first.code).toBe(0);
     expect(await runHere('sim', 'multicast', '--seed', '6')).toEqual(first);
   });
 
-  test('as JSON is its trace, which is the recording that --record keeps and that check passes', async () => {
+  test('prints its trace with --json; --record writes the same trace, and check accepts it', async () => {
     const file = path.join(folder, 'run2.ndjson');
     const { code, stdout, stderr } = await run('sim', 'run2', '--seed', '6', '--swarm', '--json', '--record', file);
     expect(code).toBe(0);
@@ -58,13 +58,13 @@ describe('one seed', () => {
     expect((await runHere('check', file)).code).toBe(0);
   });
 
-  test('that decides nothing in time ends with 3 and says why', async () => {
+  test('that decides nothing in time exits with 3 and explains why', async () => {
     const { code, stdout } = await runHere('sim', 'run3', '--set', 'loss=100%');
     expect(code).toBe(3);
     expect(stdout).toMatch(/^the expectation does not hold: .*\nwhy: all messages are lost \(loss 100 %\)$/m);
   });
 
-  test('that holds every property leaves nothing to shrink; one that only decides nothing is not shrunk', async () => {
+  test('is not shrunk if every property holds, even if nothing is decided', async () => {
     const sound = await runHere('sim', 'run3', '--seed', '6', '--swarm', '--shrink');
     expect(sound).toEqual({
       code: 0,
@@ -78,7 +78,7 @@ describe('one seed', () => {
     );
   });
 
-  test('of a log that waits for people asks for something itself: nothing is put to the test by nobody', async () => {
+  test('of a log without a workload gets a default command, and is refused without clients', async () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
@@ -89,7 +89,7 @@ describe('one seed', () => {
     expect(nobody).toMatchObject({ code: 2, stderr: expect.stringContaining('there is nothing to test') });
   });
 
-  test('shows how far it is, and ctrl-c ends it while it computes', async () => {
+  test('shows its progress, and ctrl-c interrupts it', async () => {
     const file = operationsOf(5_000);
     const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?`, { columns: 90, rows: 10 });
     await terminal.until(/[\d,]+ records, at [\d.]+ s of virtual time/);
@@ -104,7 +104,7 @@ describe('one seed', () => {
     expect(await runHere('sim', file)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${file}: ${sentence}\n` });
   });
 
-  test('whose reader goes away is no fault', async () => {
+  test('prints no error if the reader of stdout exits early', async () => {
     const program = start([], { shell: `'${process.execPath}' '${mainPath}' sim run2 --swarm | head -n 1` });
     await program.exit;
     expect(program.stderr()).toBe('');
@@ -124,8 +124,9 @@ describe('many seeds', () => {
     expect((await run('sim', 'run3', '--seeds', '1..4', '--cores', '1')).stdout).toBe(stdout);
   });
 
-  test('stop at the lowest that fails, with the command that shows it again', async () => {
-    // An acceptor that starts again may stay with a table that lost, and then values wait for ever.
+  test('stop at the lowest failing seed, and print the command that reproduces it', async () => {
+    // With this bug, a restarted acceptor may keep a configuration that never became active. Then values stay undecided
+    // for ever.
     const wrong = ['--set', 'acceptors=3', '--quirk', 'forgets-table-in-force'];
     const first = 10;
     const many = await run('sim', 'multicast', '--seeds', `${first}..60`, ...wrong);
@@ -143,7 +144,7 @@ describe('many seeds', () => {
     }
   });
 
-  test('go on after a failure with --keep-going, and are one object with --json', async () => {
+  test('continue after a failure with --keep-going, and are reported as one object with --json', async () => {
     const words = ['sim', 'run3', '--quirk', 'skips-prepare', '--seeds', '1..5', '--keep-going', '--json'];
     const { code, stdout } = await run(...words, '--repeat-every', '0');
     expect(code).toBe(1);
@@ -152,7 +153,7 @@ describe('many seeds', () => {
     expect(report.failed).toBeGreaterThan(1);
   });
 
-  test('show how far they are, and ctrl-c ends them with what was seen so far', async () => {
+  test('show their progress, and ctrl-c stops them with a report of the finished seeds', async () => {
     const terminal = openProgram(['sim', 'run3', '--seeds', '1..1000000'], { columns: 90, rows: 10 });
     await terminal.until(/\] [1-9]\d* of 1,000,000 seeds, [\d,]+ s left/);
     terminal.press('\u0003');
@@ -165,7 +166,7 @@ describe('many seeds', () => {
 describe('seeds on many machines', () => {
   const file = (name: string): string => path.join(folder, name);
 
-  test('parts that were run apart add up to what one machine keeps', async () => {
+  test('merged shards give the same report as a single run', async () => {
     const seeds = ['--seeds', '1..6', '--cores', '1'];
     const whole = await run('sim', 'run3', ...seeds, '--report', file('whole.json'));
     expect(whole.code).toBe(0);
@@ -185,7 +186,7 @@ describe('seeds on many machines', () => {
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });
     expect(readFileSync(file('merged.json'), 'utf8')).toBe(readFileSync(file('whole.json'), 'utf8'));
 
-    // What was missing is run as that sentence says, and added.
+    // Runs the missing seeds with the command from that message, and merges the new report.
     const filling = [...missing.split(' ').slice(0, -1), file('3-4.json')];
     expect((await run(...filling)).code).toBe(0);
     const filled = await runHere('sim', '--merge', file('3-4.json'), first, ...others.slice(0, 1));
@@ -209,7 +210,7 @@ describe('seeds on many machines', () => {
     expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot be continued, since it ') });
   });
 
-  test('go on where they were ended, and are not run twice', async () => {
+  test('an interrupted run resumes from its report, and runs no seed again', async () => {
     const words = ['sim', 'run3', '--cores', '1', '--repeat-every', '0', '--report', file('on.json')];
     const terminal = openProgram([...words, '--seeds', '1..100000'], { columns: 90, rows: 10 });
     await terminal.until(/\] [1-9]\d* of 100,000 seeds/);
@@ -218,7 +219,7 @@ describe('seeds on many machines', () => {
     await terminal.close();
     const kept = JSON.parse(readFileSync(file('on.json'), 'utf8')) as { seeds: number; parts: { next: number }[] };
     expect(kept.parts).toEqual([{ first: 1, next: kept.seeds + 1 }]);
-    // The same work with an end that is near: as if all but two had been run.
+    // Lowers the last seed of the report, so that only two seeds remain.
     writeFileSync(file('on.json'), JSON.stringify({ ...kept, last: kept.seeds + 2 }));
     const rest = await run(...words, '--seeds', `1..${kept.seeds + 2}`);
     expect(rest).toMatchObject({

@@ -1,8 +1,9 @@
+/** The value feed submits the lines of standard input, and pauses the input while too many values are undecided. */
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { createValueFeed } from '../../src/cli/course/course.js';
 
-/** A client that decides what it is told to. */
+/** Creates a feed with a fake client. The test calls `decide` to report values as decided. */
 function createStand() {
   const input = new PassThrough();
   const submitted: string[] = [];
@@ -34,7 +35,7 @@ test('each line is submitted, in order', async () => {
   expect(submitted).toEqual(['3', '1', '2']);
 });
 
-test('with many values undecided the input waits, and goes on as they are decided', async () => {
+test('the input is paused while many values are undecided, and resumes as they are decided', async () => {
   const { input, submitted, decide, turn } = createStand();
   input.write(many(20_000));
   await turn();
@@ -49,7 +50,7 @@ test('with many values undecided the input waits, and goes on as they are decide
   expect(submitted.at(-1)).toBe('later');
 });
 
-test('long values make it wait, too', async () => {
+test('the input is also paused while the undecided values take too many bytes', async () => {
   const { input, decide, turn } = createStand();
   for (let index = 0; index < 300; index++) input.write(`${'x'.repeat(15_900)}\n`);
   await turn();
@@ -58,7 +59,7 @@ test('long values make it wait, too', async () => {
   expect(input.isPaused()).toBe(false);
 });
 
-test('a line that is too long ends it, once what came before is decided', async () => {
+test('a line that is too long is refused once, after all earlier lines are decided', async () => {
   const { input, submitted, refusals, decide, turn } = createStand();
   input.write(`1\n2\n${'x'.repeat(15_901)}\n3\n`);
   await turn();
@@ -72,7 +73,7 @@ test('a line that is too long ends it, once what came before is decided', async 
   ]);
 });
 
-test('a mark and line ends of Windows are a part of the values, and are told once', async () => {
+test('a byte-order mark and Windows line endings stay in the values, with one warning each', async () => {
   const { input, submitted, notes, turn } = createStand();
   input.write(Buffer.from('\uFEFF5\r\n7\r\n'));
   await turn();

@@ -1,8 +1,9 @@
+/** The line splitter, which turns the bytes of standard input into values. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createLineSplitter } from '../../src/cli/course/course.js';
 
-/** All values of an input that arrives in these pieces. */
+/** Returns all values of an input that arrives in these chunks. */
 function cutAll(pieces: readonly Buffer[], lengthMax = 100): readonly string[] {
   const cutter = createLineSplitter(lengthMax);
   const lines = pieces.flatMap((piece) => cutter.split(piece).lines);
@@ -10,7 +11,7 @@ function cutAll(pieces: readonly Buffer[], lengthMax = 100): readonly string[] {
   return last === null ? lines : [...lines, last];
 }
 
-describe('standard input is cut into values', () => {
+describe('standard input is split into values', () => {
   test.each([
     ['lines', '1\n2\n3\n', ['1', '2', '3']],
     ['a last line without a newline', '1\n2', ['1', '2']],
@@ -23,7 +24,7 @@ describe('standard input is cut into values', () => {
     expect(cutAll([Buffer.from(text)])).toEqual(values);
   });
 
-  test('whatever the bytes are, and in whatever pieces they come', () => {
+  test('for any bytes and any chunk boundaries', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.array(fc.nat(80)), (bytes, cuts) => {
         const whole = Buffer.from(bytes);
@@ -44,7 +45,7 @@ describe('a line that is too long', () => {
     ['in one piece', ['12345\n123456\n1\n'], ['12345']],
     ['that has no end yet', ['1\n123', '456', '789'], ['1']],
     ['at the end of the input', ['1\n123456'], ['1']],
-  ])('%s is told once, and nothing is cut any more', (_, pieces, lines) => {
+  ])('%s is reported once, and all later input is ignored', (_, pieces, lines) => {
     const cutter = createLineSplitter(5);
     const cuts = pieces.map((piece) => cutter.split(Buffer.from(piece)));
     expect(cuts.flatMap((cut) => cut.lines)).toEqual(lines);

@@ -1,3 +1,4 @@
+/** Sessions that attach to a running cluster through its WebSocket address. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -24,7 +25,7 @@ async function attach(url: string): Promise<Session> {
 }
 
 describe('an attached session', () => {
-  test('sees everything from the first record to the last, as the first dashboard does', async () => {
+  test('receives all records from the first to the last, as the first dashboard does', async () => {
     const { cluster, seen: own } = await startReady('obedient');
     const attached = await attach(cluster.url);
     const [first, second] = [observe(attached), observe(attached)];
@@ -68,7 +69,7 @@ describe('an address that cannot be attached to', () => {
     expect(await attachSession(url)).toEqual({ ok: false, reason });
   });
 
-  test('is one of a server that is no hub', async () => {
+  test('a server that is not a hub', async () => {
     const server = await listen();
     const { port } = server.address() as AddressInfo;
     const attached = await attachSession(`ws://127.0.0.1:${port}/?view=x`);
@@ -78,7 +79,7 @@ describe('an address that cannot be attached to', () => {
 });
 
 describe('a cluster that does not answer yet', () => {
-  /** Takes connections, and says who it is only when it is told to. */
+  /** Starts a server that accepts connections but sends nothing. The test can send the welcome frame itself. */
   async function mute() {
     const sockets = new WebSocketServer({ host: '127.0.0.1', port: 0 });
     await once(sockets, 'listening');
@@ -89,7 +90,7 @@ describe('a cluster that does not answer yet', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval'] }));
   afterEach(() => void vi.useRealTimers());
 
-  test('is waited for, and people are told that the machine is busy', async () => {
+  test('is waited for, and the user is notified once that the machine is busy', async () => {
     const { sockets, connected, url } = await mute();
     const onBusy = vi.fn();
     const attaching = attachSession(url, onBusy);
@@ -104,7 +105,7 @@ describe('a cluster that does not answer yet', () => {
     sockets.close();
   });
 
-  test('is given up where nobody can see that it works', async () => {
+  test('is reported as not responding after a minute without visible progress', async () => {
     const { sockets, connected, url } = await mute();
     const attaching = attachSession(url);
     await connected;

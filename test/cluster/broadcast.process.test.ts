@@ -22,7 +22,7 @@ async function presetNamed(name: string, ...overrides: string[]): Promise<Preset
 
 type Running = Awaited<ReturnType<typeof startReady>>;
 
-/** Until the preset's expectation is settled; what came of it and of safety. */
+/** Waits until the preset's expectation holds or fails. Returns that result, the safety verdict and the records. */
 async function judged({
   cluster,
 }: Running): Promise<{ state: string; text: string; verdict: string; records: TraceRecord[] }> {
@@ -42,7 +42,7 @@ async function judged({
   return { ...settled, verdict: judge.verdict().state, records };
 }
 
-test('two runs at once learn all of their own, and refuse nothing of the other', async () => {
+test('two concurrent runs use separate groups, learn all their values, and refuse no datagram', async () => {
   const preset = await presetNamed('multicast', 'values=20', 'seed=1');
   const runs = await Promise.all([startReady(realWorker, preset), startReady(realWorker, preset)]);
   const ends = await Promise.all(runs.map(judged));
@@ -59,7 +59,7 @@ test('two runs at once learn all of their own, and refuse nothing of the other',
   for (const place of places) expect(place).toMatch(/^239\.255\.\d+\.\d+:\d{4,5}$/);
 });
 
-test('with loss a learner that starts late has everything, from the first value on', async () => {
+test('a learner that starts late learns all values from the first one on, despite loss', async () => {
   const preset = await presetNamed('multicast-catch-up', 'values=20', 'loss=10%');
   const { records, ...end } = await judged(await startReady(realWorker, preset));
   expect(end).toMatchObject({ state: 'held', verdict: 'holds' });
@@ -76,7 +76,7 @@ test('with loss a learner that starts late has everything, from the first value 
   expect(printed[0]).toBe(0);
 });
 
-test('an interface that is not there is refused in one sentence, before anything is started', async () => {
+test('a missing interface is refused in one sentence, before anything is started', async () => {
   const preset = await presetNamed('multicast', 'interface=192.0.2.1');
   const started = await tryStart(realWorker, preset);
   const reason =
@@ -85,7 +85,7 @@ test('an interface that is not there is refused in one sentence, before anything
   expect(started).toEqual({ ok: false, reason });
 });
 
-test('the kernel takes over the loss on all links, and no other fault', async () => {
+test('only loss on all links is moved to the kernel; other faults stay in the nodes', async () => {
   const preset = await presetNamed('multicast-loss', 'rules=[{ from: p1, loss: 50% }]');
   const plan = planPacketLoss(preset);
   expect(plan).toMatchObject({ ok: true, preset: { rules: [{ from: nodeInGroup('proposers', 1), lossRatio: 0.5 }] } });

@@ -7,7 +7,7 @@ import { afterAll } from 'vitest';
 
 export const guardPath = new URL('../../src/cluster/guard.sh', import.meta.url).pathname;
 
-/** For the tests of one file: bundles land in a folder that goes with them. `entry` is seen from test/cluster. */
+/** Creates a bundler for one test file. Its folder is removed after the tests. `entry` is relative to test/cluster. */
 export function createBundler(): (entry: string) => Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

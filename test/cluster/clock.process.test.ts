@@ -11,7 +11,7 @@ import { readArrivals } from './times.js';
 const { startReady } = createClusters();
 const wallClock = new URL('../../bench/havoc/wall-clock.cjs', import.meta.url).pathname;
 
-test('workers tell their times by one clock, whatever the wall clock says, and so after a restart', async () => {
+test('workers timestamp records with one clock, despite wall clock jumps and a restart', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv('NODE_OPTIONS', `--require ${wallClock}`);
   vi.stubEnv('PAXOS_TUI_CLOCK_STEPS', '1000');
@@ -35,7 +35,7 @@ test('workers tell their times by one clock, whatever the wall clock says, and s
   const { count, early } = readArrivals(seen.records);
   expect(early).toEqual([]);
   expect(count).toBeGreaterThan(10);
-  // The same records by a clock that is ahead at one node alone.
+  // The check must fail if the clock of a single node is ahead.
   const wrong = seen.records.map((record) => (record.node === 0 ? { ...record, atMs: record.atMs + 150 } : record));
   expect(readArrivals(wrong).early).not.toEqual([]);
 });

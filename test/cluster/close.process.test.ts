@@ -13,7 +13,7 @@ import { isGone } from './processes.js';
 const { start, startReady } = createClusters();
 
 describe('the end of a run', () => {
-  test('close leaves no process, no port and no folder, and the trace says that it ended', async () => {
+  test('close() leaves no process, port or folder behind, and records the end in the trace', async () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'disk' });
     await cluster.request({ type: 'pause', node: nodeId(3) });
     const { port } = new URL(cluster.url);
@@ -30,7 +30,7 @@ describe('the end of a run', () => {
   });
 
   test.each(['ignores-sigterm', 'never-says-hello'] as const)(
-    'close ends workers that would stay: %s',
+    'close() ends workers that do not exit on request: %s',
     async (worker) => {
       const { cluster, seen } = await start(worker);
       if (worker === 'ignores-sigterm') await cluster.ready;
@@ -57,7 +57,7 @@ describe('the end of a run', () => {
     expect(second.seen.records.some((record) => isProcess(record) && record.event.type === 'exited')).toBe(false);
   });
 
-  test('only the user can read what lies in the run folder', async () => {
+  test('only the user can read the run folder and its control token', async () => {
     const { cluster } = await startReady('obedient');
     const control = JSON.parse(readFileSync(cluster.controlFile, 'utf8'));
     expect(control).toEqual({ url: cluster.url, controlToken: expect.any(String), pid: process.pid });

@@ -7,7 +7,7 @@ import { processEvent } from './observer.js';
 
 const { startReady } = createClusters();
 
-describe('what a user can do to the cluster', () => {
+describe('requests to the whole cluster', () => {
   test('a value is proposed through the first live client', async () => {
     const { cluster, seen } = await startReady('obedient');
     const request = { type: 'propose', value: 'red', proposer: nodeId(0), client: null } as const;
@@ -39,7 +39,7 @@ describe('what a user can do to the cluster', () => {
     expect(await propose('red', null, 5)).toBe('c5 is not running');
   });
 
-  test('loss, pace and decree are told to every worker and recorded', async () => {
+  test('loss, pace and a new decree are recorded, and every worker receives the decree', async () => {
     const { cluster, seen } = await startReady('obedient');
     await cluster.request({ type: 'loss', node: null, lossRatio: 0.2 });
     await cluster.request({ type: 'loss', node: null, lossRatio: 0 });
@@ -52,7 +52,7 @@ describe('what a user can do to the cluster', () => {
     expect(seen.records.some((record) => record.kind === 'decree' && record.decree === 1)).toBe(true);
   });
 
-  test("the preset's events happen in their order, and one that is not possible is noted", async () => {
+  test("the preset's events happen in time order, and an impossible one gets a warning", async () => {
     const node = nodeId(1);
     const { seen } = await startReady('obedient', {
       events: [

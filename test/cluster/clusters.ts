@@ -12,12 +12,12 @@ import { presetOf } from './preset-of.js';
 
 type Running = { readonly cluster: OwnedClusterSession; readonly seen: Observer };
 
-/** A worker is the name of a misbehaving fixture, or `realWorker`. */
+/** `worker` is the name of a file in fixtures/, or `realWorker`. */
 export type Clusters = {
   tryStart(worker: string, changes?: Partial<Preset>): Promise<ClusterStartResult>;
-  /** Throws if it could not be started. */
+  /** Throws if the cluster could not be started. */
   start(worker: string, changes?: Partial<Preset>): Promise<Running>;
-  /** Throws if no worker came up. */
+  /** Also waits until the cluster is ready. Throws if no worker started. */
   startReady(worker: string, changes?: Partial<Preset>): Promise<Running>;
 };
 

@@ -1,3 +1,4 @@
+/** The scheduler that fires the timed events of a preset. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { TimedEventScheduler } from '../../src/cluster/live-session.js';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -30,7 +31,7 @@ test('events happen at their time, whatever order they are written in', () => {
   expect(due).toEqual([0, 100, 300]);
 });
 
-test('a stretched pace puts events off', () => {
+test('a slower pace delays events', () => {
   const { due } = start([kill(1, 100)], 16);
   vi.advanceTimersByTime(1_599);
   expect(due).toEqual([]);
@@ -48,7 +49,7 @@ test('a change of pace stretches only what remains', () => {
   expect(due).toEqual([100]);
 });
 
-test('a clock that was stopped rings no more', () => {
+test('a stopped scheduler fires no more events', () => {
   const { clock, due } = start([kill(1, 100)], 1);
   clock.stop();
   vi.advanceTimersByTime(1_000);

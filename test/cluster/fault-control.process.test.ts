@@ -10,13 +10,13 @@ import { crash, faultRefusals } from './fault-refusals.js';
 import { heardBy, hears } from './heard.js';
 import { processEvent } from './observer.js';
 
-/** p0, a1 a2 a3, l4, c5. */
+/** The cluster has proposer p0, acceptors a1 to a3, learner l4 and client c5. */
 const { startReady } = createClusters();
 const at = nodeId;
 const done = { ok: true };
 
 describe('faults of a running cluster', () => {
-  test('what cannot be is refused in one sentence, and nothing is recorded', async () => {
+  test('an invalid request is refused in one sentence, and nothing is recorded', async () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'disk' });
     for (const [request, reason] of faultRefusals)
       expect(await cluster.request(request)).toEqual({ ok: false, reason });
@@ -24,7 +24,7 @@ describe('faults of a running cluster', () => {
     expect(seen.events(1).map(({ type }) => type)).toEqual(['spawned', 'ready']);
   });
 
-  test('memory has no disk that could lie, and a node that is down no process that could crash', async () => {
+  test('a lying disk is refused with memory storage, and a planned crash if the node is down', async () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'memory' });
     expect(await cluster.request({ type: 'disk-lies', node: at(1), lies: true })).toEqual({
       ok: false,
@@ -36,7 +36,7 @@ describe('faults of a running cluster', () => {
     expect(await cluster.request({ type: 'plan-crash', node: at(1), crash })).toEqual({ ok: false, reason });
   });
 
-  test('rules, groups and cuts are told to all and recorded; each leaves the others as they are', async () => {
+  test('rules, partitions and cuts are sent to the workers and recorded; each keeps the others', async () => {
     const { cluster, seen } = await startReady('obedient');
     const held = { ...noFault, isHeld: true };
     const groups = [
@@ -54,7 +54,7 @@ describe('faults of a running cluster', () => {
     expect(heardBy(seen, 3).at(-1)).toEqual({ type: 'faults', settings });
   });
 
-  test('a planned crash is told to its node, recorded, and gone with the process', async () => {
+  test('a planned crash is sent to its node and recorded, and a restart cancels it', async () => {
     const { cluster, seen } = await startReady('obedient');
     expect(await cluster.request({ type: 'plan-crash', node: at(1), crash })).toEqual(done);
     await hears(seen, 1, 'plan-crash');
@@ -67,7 +67,7 @@ describe('faults of a running cluster', () => {
     expect(again).toEqual({ ok: false, reason: 'no crash is planned for a1' });
   });
 
-  test('a disk goes on lying whichever process runs there, even one that is down when it begins', async () => {
+  test('a disk that is set to lie while its node is down lies after the restart', async () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'disk' });
     await cluster.request({ type: 'kill', node: at(1) });
     await seen.until(processEvent(1, 'exited'));
@@ -83,7 +83,7 @@ describe('faults of a running cluster', () => {
     ]);
   });
 
-  test("the preset's clock can part, heal, cut, tear and lie", async () => {
+  test('timed events of a preset can partition, heal, cut a link, tear a write and make a disk lie', async () => {
     const groups = [[at(0)], [at(1)]];
     const { seen } = await startReady('obedient', {
       storage: 'disk',

@@ -10,7 +10,7 @@ const at = nodeId;
 export const crash = { point: 'torn-persist', on: 'prepare', nth: 1 } as const;
 const key = { from: at(0), incarnation: 1, step: 3, part: 0 };
 
-/** Of the cluster of preset-of, on disks, before anything was asked of it. */
+/** The requests apply to the cluster of preset-of.ts with disk storage, before any other request. */
 export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   [{ type: 'faults', rules: [{ ...noFault, to: at(9) }], groups: [] }, 'there is no node 9 in this cluster'],
   [

@@ -1,3 +1,4 @@
+/** The guard script, which cleans up workers, the run folder and the terminal if the main process is killed. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { createBundler, guardPath } from './bundle.js';
 import { presetOf } from './preset-of.js';
 import { isGone, until } from './processes.js';
 
-/** What the owner prints. */
+/** The JSON line that fixtures/owner.ts prints. */
 type Owned = { readonly pids: readonly number[]; readonly runFolder: string };
 
 const bundle = createBundler();
@@ -45,9 +46,9 @@ describe('when the main process is killed', () => {
   });
 
   test.each([
-    ['it was', 'terminal'],
-    ['it was, even if it was raw when the guard began', 'raw-terminal'],
-  ])('the terminal is given back as %s', async (_name, mode) => {
+    ['a normal terminal', 'terminal'],
+    ['a terminal that was already raw when the guard started', 'raw-terminal'],
+  ])('the guard restores the modes of %s', async (_name, mode) => {
     const terminal = await startInTerminal(mode);
     process.kill(terminal.pid, 'SIGKILL');
     await until(() => terminal.screen().includes('COOKED'));
@@ -58,7 +59,7 @@ describe('when the main process is killed', () => {
     await until(() => terminal.pids.every(isGone));
   });
 
-  test('the terminal is left alone if exit handlers have given it back already', async () => {
+  test('the guard leaves the terminal alone if exit handlers have already restored it', async () => {
     const terminal = await startInTerminal('terminal');
     process.kill(terminal.pid, 'SIGTERM');
     await until(() => terminal.pids.every(isGone) && !existsSync(terminal.runFolder));
@@ -67,7 +68,7 @@ describe('when the main process is killed', () => {
 });
 
 describe('the guard alone', () => {
-  test('ends the pids that it was told of, except those that were taken back', async () => {
+  test('kills the pids that were added, except those that were removed again', async () => {
     const [first, second, third] = [sleeper(), sleeper(), sleeper()];
     const guard = startGuard();
     guard.stdin?.end(`add ${first.pid}\nadd ${second.pid}\nadd ${third.pid}\nremove ${second.pid}\nadd nonsense\n`);
@@ -99,7 +100,7 @@ describe('the guard alone', () => {
     expect(keep.slice(0, 3).every(existsSync)).toBe(true);
   });
 
-  test('touches nothing once it heard that everything is in order', async () => {
+  test('kills and removes nothing after it has received "done"', async () => {
     const run = join(folder, 'run-1-abcdef');
     mkdirSync(run);
     const worker = sleeper();
@@ -110,11 +111,11 @@ describe('the guard alone', () => {
     expect(isGone(worker.pid ?? 0)).toBe(false);
   });
 
-  test('outlives the signals that reach a whole terminal', async () => {
+  test('survives the signals that a terminal sends to its whole process group', async () => {
     const run = join(folder, 'run-1-abcdef');
     mkdirSync(run);
     const guard = startGuard();
-    // More than the kernel holds for it: when all is written, the guard is reading, and its traps are set.
+    // Writes more than the pipe can buffer. When the write completes, the guard is reading, so its traps are set.
     await new Promise((resolve) => guard.stdin?.write(`folder ${run}\n${'x\n'.repeat(150_000)}`, resolve));
     for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGQUIT'] as const) guard.kill(signal);
     guard.stdin?.end();
@@ -124,8 +125,8 @@ describe('the guard alone', () => {
 });
 
 /**
- * The owner with a terminal of its own, in raw mode, and a shell that says when keys are echoed and lines are cooked
- * again.
+ * Starts the owner in its own terminal, in raw mode. After the owner exits, the shell prints COOKED as soon as echo and
+ * canonical mode are on again.
  */
 async function startInTerminal(mode: string): Promise<Owned & { readonly pid: number; screen(): string }> {
   const presetPath = join(folder, 'preset.json');

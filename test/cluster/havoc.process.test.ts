@@ -49,20 +49,20 @@ test('the same seed draws the same plan, with as many kills, partitions and paus
   }
 });
 
-describe('what clients saw', () => {
+describe('the checks of client histories', () => {
   const said = (operation: string, invokedAtMs: number, answeredAtMs: number | null, result: string | null) => {
     const told: Operation = { client: nodeId(3), operation, invokedAtMs, answeredAtMs, result };
     return told;
   };
 
-  test('is told to fit no order where a read misses what was there before it', () => {
+  test('report a stale read as not linearizable', () => {
     const before = [said('put A 1', 0, 1, 'ok'), said('put A 2', 2, 9, 'ok')];
     expect(judgeHistories([...before, said('get A', 3, 4, '1'), said('get A', 5, 6, '2')])).toEqual([]);
     const problem = 'the 4 operations on A fit no order';
     expect(judgeHistories([...before, said('get A', 3, 4, '2'), said('get A', 5, 6, '1')])).toEqual([problem]);
   });
 
-  test('shows an append that is lost, and one that was executed twice', () => {
+  test('report a lost append, and one that was executed twice', () => {
     const appends = [said('append list0 a;', 0, 1, 'ok'), said('append list0 b;', 2, null, null)];
     expect(judgeAppends([...appends, said('get list0', 3, 4, 'a;')], ['list0'])).toEqual([]);
     expect(judgeAppends([...appends, said('get list0', 3, 4, 'b;b;')], ['list0'])).toEqual([

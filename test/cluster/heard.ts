@@ -12,7 +12,7 @@ export function heardBy(seen: Observer, node: number, incarnation = 1): readonly
   });
 }
 
-/** Settles when the node's worker has heard a frame of this type. */
+/** Resolves when the node's worker has received a frame of this type. */
 export function hears(seen: Observer, node: number, type: HubToWorker['type'], incarnation = 1): Promise<TraceRecord> {
   return seen.untilSome(() => heardBy(seen, node, incarnation).some((frame) => frame.type === type));
 }

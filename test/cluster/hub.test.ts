@@ -1,3 +1,4 @@
+/** The hub's WebSocket server: authentication, requests of viewers, and records from workers to viewers. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -46,7 +47,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-describe('who may connect', () => {
+describe('authentication', () => {
   test.each([
     ['no token', '', {}, 401],
     ['a wrong view token', `?view=${randomBytes(24).toString('base64url')}`, {}, 403],
@@ -58,12 +59,12 @@ describe('who may connect', () => {
       { ...controlHeader, origin: 'http://localhost' },
       403,
     ],
-    ['an address that is none', '//', {}, 401],
+    ['an invalid path', '//', {}, 401],
   ])('a connection with %s is refused', async (_name, query, headers, status) => {
     expect(await statusOf(`${hub.workerUrl}${query}`, headers)).toBe(status);
   });
 
-  test('strangers are noted once a kind, however often they knock', async () => {
+  test('each kind of refused connection is noted only once', async () => {
     for (let knock = 0; knock < 3; knock++) await statusOf(hub.workerUrl, {});
     await statusOf(hub.workerUrl, { authorization: 'Bearer wrong' });
     const notes = (await recordsOf(hub.viewUrl, 2)).filter((record) => record.kind === 'note');
@@ -79,7 +80,7 @@ describe('who may connect', () => {
   });
 });
 
-test('a connection that never says what it wants does not hold up the end', async () => {
+test('close() does not wait for a connection that never sends a request', async () => {
   const { port } = new URL(hub.workerUrl);
   const silent = connect(Number(port), '127.0.0.1');
   await new Promise((resolve) => silent.once('connect', resolve));
@@ -88,8 +89,8 @@ test('a connection that never says what it wants does not hold up the end', asyn
   await closed;
 });
 
-describe('what viewers may do', () => {
-  test('a view token watches and controls nothing', async () => {
+describe('requests of viewers', () => {
+  test('a viewer with only the view token cannot control the cluster', async () => {
     const socket = open(hub.viewUrl, {});
     const answer = untilFrame(socket, 'answer');
     socket.once('open', () =>
@@ -103,7 +104,7 @@ describe('what viewers may do', () => {
     expect(requests).toEqual([]);
   });
 
-  test('the control token controls', async () => {
+  test('a viewer with the control token can send requests', async () => {
     const socket = open(hub.viewUrl, controlHeader);
     const welcome = untilFrame(socket, 'welcome');
     const answer = untilFrame(socket, 'answer');
@@ -116,7 +117,7 @@ describe('what viewers may do', () => {
   });
 
   test.each(['no JSON', '[]', '{"type":"request","id":1,"request":{"type":"loss","node":null,"lossRatio":2}}'])(
-    'a frame that is not understood ends the connection: %s',
+    'an invalid frame closes the connection: %s',
     async (text) => {
       const socket = open(hub.viewUrl, controlHeader);
       const closed = new Promise((resolve) => socket.once('close', resolve));
@@ -127,21 +128,21 @@ describe('what viewers may do', () => {
   );
 });
 
-describe('what viewers see', () => {
-  test('a late viewer sees everything from the first record in order, then what follows', async () => {
+describe('records sent to viewers', () => {
+  test('a late viewer receives all earlier records in order, then the new ones', async () => {
     const past = 5_000;
     for (let each = 0; each < past; each++) journal.note('info', `past ${each}`);
     const seen = recordsOf(hub.viewUrl, past + 100);
     for (let each = 0; each < 100; each++) {
       journal.note('info', `live ${each}`);
-      await new Promise((resolve) => setImmediate(resolve)); // Lets the past and the present interleave.
+      await new Promise((resolve) => setImmediate(resolve)); // Interleaves the replay with new records.
     }
     expect((await seen).map(({ sequence }) => sequence)).toEqual(
       Array.from({ length: past + 100 }, (_, index) => index),
     );
   });
 
-  test('two viewers see the records of two workers in the same order', async () => {
+  test('two viewers receive records of a worker and notes of the supervisor in the same order', async () => {
     const [first, second] = [recordsOf(hub.viewUrl, 40), recordsOf(hub.viewUrl, 40)];
     const worker = open(hub.workerUrl, controlHeader);
     worker.once('open', () => {
@@ -172,7 +173,7 @@ describe('what viewers see', () => {
     expect(records).toBe(40);
   });
 
-  test('a viewer that still reads when the run ends is waited for', async () => {
+  test('close() waits for a viewer that is still reading', async () => {
     const socket = open(hub.viewUrl, {});
     const heard = untilFrame(socket, 'records');
     journal.note('info', 'listen');
@@ -200,8 +201,8 @@ describe('what viewers see', () => {
     expect(records).toBe(20);
   });
 
-  test('a viewer that reads nothing is let go, and holds up nobody', async () => {
-    // Having heard two records one by one it is past the past; only then it goes deaf.
+  test('a viewer that stops reading is disconnected and blocks no other viewer', async () => {
+    // The viewer first receives two records one by one, so its replay is over. Only then does it stop reading.
     const deaf = open(hub.viewUrl, {});
     for (let each = 0; each < 2; each++) {
       const heard = untilFrame(deaf, 'records');
@@ -222,12 +223,12 @@ describe('what viewers see', () => {
   });
 });
 
-describe('what workers may say', () => {
+describe('frames from workers', () => {
   test.each([
     ['in one line', (texts: readonly string[]) => `{"type":"records","records":[${texts.join(',')}]}`],
-    ['a line each', (texts: readonly string[]) => `{"type":"records","records":[\n${texts.join(',\n')}\n]}`],
+    ['one per line', (texts: readonly string[]) => `{"type":"records","records":[\n${texts.join(',\n')}\n]}`],
     [
-      'in lines of another kind',
+      'with other line breaks',
       (texts: readonly string[]) => `{"type":"records",\n"records":[\n${texts.join(',\n')}]\n}`,
     ],
   ])('records written %s are recorded the same', async (_name, frameOf) => {
@@ -242,14 +243,14 @@ describe('what workers may say', () => {
 
   test.each([
     ['records of another node', [syncOf(2, 0)]],
-    ['records of an earlier start', [{ ...syncOf(1, 0), incarnation: 2 }]],
+    ['records of another incarnation', [{ ...syncOf(1, 0), incarnation: 2 }]],
     ['a record of no known kind', [{ ...syncOf(1, 0), kind: 'odd' }]],
     [
       'a record of the supervisor',
       [{ kind: 'note', node: null, incarnation: 1, sequence: 0, atMs: 0, level: 'info', text: '' }],
     ],
-    ['no list', 'records'],
-  ])('%s end its link with a note', async (_name, records) => {
+    ['records that are not an array', 'records'],
+  ])('the hub disconnects a worker and adds a note if it sends %s', async (_name, records) => {
     const worker = open(hub.workerUrl, controlHeader);
     const closed = new Promise((resolve) => worker.once('close', resolve));
     worker.once('open', () => {
@@ -264,7 +265,7 @@ describe('what workers may say', () => {
     });
   });
 
-  test('a frame that is too long ends its link', async () => {
+  test('the hub disconnects a worker that sends an oversized frame', async () => {
     const worker = open(hub.workerUrl, controlHeader);
     const closed = new Promise((resolve) => worker.once('close', resolve));
     worker.once('open', () => worker.send('x'.repeat(8 * 1024 * 1024 + 1)));
@@ -273,7 +274,7 @@ describe('what workers may say', () => {
     expect(note).toMatchObject({ kind: 'note', level: 'warning' });
   });
 
-  test('a worker that nobody expects is turned away', async () => {
+  test('the hub disconnects an unexpected worker', async () => {
     const worker = open(hub.workerUrl, controlHeader);
     const closed = new Promise((resolve) => worker.once('close', resolve));
     worker.once('open', () => worker.send(JSON.stringify(helloOf(9))));
@@ -283,7 +284,7 @@ describe('what workers may say', () => {
 
 function open(url: string, headers: Record<string, string>): WebSocket {
   const socket = new WebSocket(url, { headers });
-  socket.on('error', () => {}); // Tests look at what follows.
+  socket.on('error', () => {}); // The tests check the events that follow an error.
   clients.push(socket);
   return socket;
 }

@@ -9,7 +9,7 @@ import { machineClockMs } from '../../src/schema/machine-clock.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('a listener that came just before the end has heard of it when the journal is closed', async () => {
+test('a listener that subscribes just before the end has all records when close() returns', async () => {
   const journal = new Journal(path.join(folder, 'trace'), machineClockMs());
   journal.note('info', 'before');
   const heard: string[] = [];
@@ -21,16 +21,16 @@ test('a listener that came just before the end has heard of it when the journal 
   expect(heard).toEqual(['note', 'end']);
 });
 
-test('a listener that is slow and goes on is waited for until it has heard all', async () => {
+test('close() waits for a slow listener as long as it makes progress', async () => {
   const journal = new Journal(path.join(folder, 'slow'), machineClockMs());
   const parts = 5;
-  for (let part = 0; part < parts; part++) journal.note('info', 'x'.repeat(300_000)); // More than is read at once.
+  for (let part = 0; part < parts; part++) journal.note('info', 'x'.repeat(300_000)); // Longer than one read.
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   try {
     let heard = 0;
     journal.subscribe(({ lines }) => {
       heard += lines.length;
-      vi.advanceTimersByTime(900); // So long it takes it each time.
+      vi.advanceTimersByTime(900); // Each batch takes the listener 900 ms.
     });
     await journal.close();
     expect(heard).toBe(parts);
@@ -39,7 +39,7 @@ test('a listener that is slow and goes on is waited for until it has heard all',
   }
 });
 
-test('a listener that never comes to an end is not waited for', async () => {
+test('close() does not wait for a listener that hangs', async () => {
   const journal = new Journal(path.join(folder, 'stalled'), machineClockMs());
   journal.note('info', 'before');
   let asked = 0;
@@ -51,7 +51,7 @@ test('a listener that never comes to an end is not waited for', async () => {
   expect(asked).toBe(1);
 });
 
-test('a recording ends before it is longer than its readers take', async () => {
+test('the journal stops writing at the limit that readers of a recording accept', async () => {
   const file = path.join(folder, 'long');
   const journal = new Journal(file, machineClockMs(), { bytes: 1_000, records: 3 });
   for (const text of ['1', '2', '3', '4', '5']) journal.note('info', text);

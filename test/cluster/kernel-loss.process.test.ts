@@ -16,14 +16,14 @@ const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const calls = path.join(folder, 'calls');
 
-/** In the place of the real one. */
+/** A fake iptables that only logs its arguments. */
 const iptables = path.join(folder, 'iptables');
 writeFileSync(iptables, `#!/bin/sh\necho "$@" >> '${calls}'\n`);
 chmodSync(iptables, 0o755);
 
 beforeEach(() => writeFileSync(calls, ''));
 
-/** What iptables was called with, once the guard has heard these lines and its input has ended. */
+/** Sends these lines to a guard and closes its input. Returns the arguments of each call of iptables. */
 async function guarded(...lines: readonly string[]): Promise<readonly string[]> {
   const env = { ...process.env, PATH: `${folder}:${process.env.PATH ?? ''}` };
   const guard = spawn('/bin/sh', [guardPath, folder], { env, stdio: ['pipe', 'ignore', 'ignore'] });
@@ -50,7 +50,7 @@ test('each group of a run has an address and a port of its own', async () => {
   expect(places.every(({ address }) => /^239\.255\.255\.\d{1,3}$/.test(address))).toBe(true);
 });
 
-test('the kernel makes plain loss everywhere, and the nodes make all else', () => {
+test('the kernel handles plain loss on all links, and the nodes handle all other faults', () => {
   const planned = (rule: Partial<FaultRule>) => {
     const plan = planPacketLoss(broadcastWith(rule));
     return plan.ok ? [plan.dropRules.length, plan.preset.rules.length] : plan.reason;
@@ -63,18 +63,18 @@ test('the kernel makes plain loss everywhere, and the nodes make all else', () =
   for (const other of others) expect([other, planned({ lossRatio: 0.1, ...other })]).toEqual([other, [0, 1]]);
 });
 
-test('each rule is taken out when the program died without a word', async () => {
+test('the guard removes each rule if the program exits without sending "done"', async () => {
   expect(await guarded('drop 239.255.1.4 5000 0.1', 'drop 239.255.1.5 6000 0.1')).toEqual([
     takenOut('239.255.1.4', 5000, '0.1'),
     takenOut('239.255.1.5', 6000, '0.1'),
   ]);
 });
 
-test('none is after a goodbye, since the program took them out itself', async () => {
+test('the guard removes no rule after "done", since the program has removed them itself', async () => {
   expect(await guarded('drop 239.255.1.4 5000 0.1', 'done')).toEqual([]);
 });
 
-test('what is no address, port and probability is not heeded', async () => {
+test('the guard ignores a drop line without a valid address, port and probability', async () => {
   const strange = ['drop', 'drop 239.255.1.4', 'drop 239.255.1.4;reboot 5000 0.1', 'drop -F 1 2', 'drop $(id) 1 2'];
   expect(await guarded(...strange)).toEqual([]);
 });

@@ -4,7 +4,7 @@
  */
 const everyMs = 20;
 
-/** Begins to watch; the answer ends it and gives all milliseconds that ticks came too late. */
+/** Starts measuring. The returned function stops it and returns the total delay of all ticks in milliseconds. */
 export function watchLateness(): () => number {
   let lateMs = 0;
   let lastMs = performance.now();

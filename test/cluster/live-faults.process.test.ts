@@ -12,11 +12,11 @@ import { createMessagesView } from '../../src/views/messages.js';
 import { createClusters, realWorker } from './clusters.js';
 import { type Observer, processEvent } from './observer.js';
 
-/** p0, a1 a2 a3, l4, c5. */
+/** The cluster has proposer p0, acceptors a1 to a3, learner l4 and client c5. */
 const { startReady } = createClusters();
 const at = (id: number): NodeId => nodeId(id);
 
-/** Every node knows its role, so that what is set from now on befalls Paxos and not the election. */
+/** Starts a cluster and waits until every node knows its role, so that faults affect Paxos and not the election. */
 async function started(storage: 'memory' | 'disk' = 'disk') {
   const { cluster, seen } = await startReady(realWorker, { storage });
   for (const node of [0, 1, 2, 3, 4, 5]) {
@@ -33,7 +33,7 @@ const isStepOf = (record: TraceRecord, node: number): record is TraceRecord & { 
 
 const propose = { type: 'propose', value: 'red', proposer: null, client: null } as const;
 
-/** The node knows what was decided. */
+/** Resolves when the node has learned a decision. */
 const decides = (seen: Observer, node: number): Promise<TraceRecord> =>
   seen.untilSome((record) => isStepOf(record, node) && record.effects.some(({ type }) => type === 'decide'));
 
@@ -55,7 +55,7 @@ function heldAt({ records }: Observer, node: number): readonly HeldMessageCopy[]
   return view.heldCopies.filter((copy) => copy.node === node);
 }
 
-test('a partition that leaves no group a proposer and a quorum stops the decree, and healing decides it', async () => {
+test('a partition that separates the proposer from a quorum blocks the decree until it heals', async () => {
   const { seen, ask } = await started();
   await ask({
     type: 'partition',
@@ -76,12 +76,12 @@ test('a partition that leaves no group a proposer and a quorum stops the decree,
   expect(verdictOf(seen)).toMatchObject({ state: 'holds', stuck: null });
 });
 
-test('a link is cut one way: what goes back still arrives', async () => {
+test('a link that is cut in one direction still delivers in the other', async () => {
   const { seen, ask } = await started();
   await ask({ type: 'cut', from: at(1), to: at(0), isCut: true });
   await ask(propose);
   await decides(seen, 4);
-  // Each node reports on its own, so what follows may be told after the decision.
+  // Each node reports independently, so these records may arrive after the decision.
   await seen.untilSome((record) => isStepOf(record, 1) && sends(record, 'promise'));
   await seen.untilSome((record) => isFate(record, 'lost', 0) && record.message.from === 1);
   const losses = seen.records.flatMap((record) =>
@@ -93,7 +93,7 @@ test('a link is cut one way: what goes back still arrives', async () => {
   expect(last).toMatchObject({ settings: { rules: [] } });
 });
 
-test('held messages are delivered, dropped and duplicated by hand, and decide when enough were let go', async () => {
+test('held messages can be delivered, dropped and duplicated by hand until a value is decided', async () => {
   const { cluster, seen, ask } = await started();
   await ask({ type: 'faults', rules: [{ ...noFault, types: ['prepare'], isHeld: true }], groups: [] });
   await ask(propose);
@@ -120,14 +120,14 @@ test('held messages are delivered, dropped and duplicated by hand, and decide wh
   expect(verdictOf(seen).state).toBe('holds');
 });
 
-test('what is held at a process ends with it', async () => {
+test('messages held for a process are lost when it exits', async () => {
   const { cluster, seen, ask } = await started();
   await ask({ type: 'faults', rules: [{ ...noFault, to: at(1), isHeld: true }], groups: [] });
   await ask(propose);
   const held = await seen.until((record): record is DeliveryFaultRecord => isFate(record, 'held', 1));
   await decides(seen, 5);
   await ask({ type: 'faults', rules: [], groups: [] });
-  // Each node reports on its own: the send may be told after the receipt.
+  // Each node reports independently, so the record of the send may arrive after that of the receipt.
   await seen.untilSome((record) => isStepOf(record, held.message.from) && record.sequence === held.message.step);
   expect(heldAt(seen, 1)[0]).toMatchObject({ key: held.message, message: { decree: 0 } });
   await ask({ type: 'kill', node: at(1) });
@@ -170,7 +170,7 @@ async function lyingAcceptor(): Promise<{
   return run;
 }
 
-test('a disk that lies does no harm by itself, and none once it is honest again', async () => {
+test('a lying disk causes no violation without a crash, nor with a crash after it stops lying', async () => {
   const { seen, ask } = await lyingAcceptor();
   expect(verdictOf(seen)).toMatchObject({ state: 'holds' });
   await ask({ type: 'disk-lies', node: at(2), lies: false });

@@ -9,8 +9,8 @@ import { until } from './processes.js';
 
 const { startReady } = createClusters();
 
-describe('what a user can do to a node', () => {
-  test('a stop lets it leave by itself', async () => {
+describe('stop, kill and pause', () => {
+  test('stop lets a worker exit gracefully', async () => {
     const { cluster, seen } = await startReady('obedient');
     expect(await cluster.request({ type: 'stop', node: nodeId(1) })).toEqual({ ok: true });
     const { event } = await seen.until(processEvent(1, 'exited'));
@@ -18,13 +18,13 @@ describe('what a user can do to a node', () => {
     expect(seen.events(1)).toContainEqual({ type: 'ending', how: 'stop' });
   });
 
-  test('a stop ends even a worker that is deaf to the frame and to SIGTERM', async () => {
+  test('stop kills a worker that ignores both the stop frame and SIGTERM', async () => {
     const { cluster, seen } = await startReady('ignores-sigterm');
     await cluster.request({ type: 'stop', node: nodeId(1) });
     expect(await seen.until(processEvent(1, 'exited'))).toMatchObject({ event: { signal: 'SIGKILL', expected: true } });
   });
 
-  test('a stop ends a paused worker, which runs again to hear it', async () => {
+  test('stop resumes a paused worker, so that it can exit gracefully', async () => {
     const { cluster, seen } = await startReady('obedient');
     await cluster.request({ type: 'pause', node: nodeId(1) });
     expect(await cluster.request({ type: 'stop', node: nodeId(1) })).toEqual({ ok: true });
@@ -46,7 +46,7 @@ describe('what a user can do to a node', () => {
     expect(await seen.until(processEvent(2, 'exited'))).toMatchObject({ event: { signal: 'SIGKILL', expected: true } });
   });
 
-  test('a paused worker says nothing until it is resumed', async () => {
+  test('a paused worker reports nothing until it is resumed', async () => {
     const { cluster, seen } = await startReady('obedient');
     await hears(seen, 1, 'peers');
     await cluster.request({ type: 'pause', node: nodeId(1) });
@@ -58,7 +58,7 @@ describe('what a user can do to a node', () => {
   });
 });
 
-test('a shell that lets the suspended job go on does not wake whom the user had paused', async () => {
+test('a worker that the user paused is stopped again when the shell resumes the whole job', async () => {
   const { cluster, seen } = await startReady('obedient');
   const { event } = await seen.until(processEvent(1, 'spawned'));
   const pid = event.type === 'spawned' ? event.pid : 0;
@@ -73,7 +73,7 @@ test('a shell that lets the suspended job go on does not wake whom the user had 
 });
 
 describe('a restart', () => {
-  test('counts the incarnation on, keeps the disk and wishes for the old port', async () => {
+  test('increments the incarnation, keeps the disk and asks for the old port', async () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'disk' });
     await cluster.request({ type: 'kill', node: nodeId(1) });
     expect(await cluster.request({ type: 'restart', node: nodeId(1), wipe: false })).toEqual({ ok: true });
@@ -84,7 +84,7 @@ describe('a restart', () => {
     expect(heardBy(seen, 1, 2)[0]).toMatchObject({ incarnation: 2, port: 20_001, portRequired: false, crashes: [] });
   });
 
-  test('is told to all others, with the place where the node listens now', async () => {
+  test('is announced to the other nodes, with the new disk id of the node', async () => {
     const { cluster, seen } = await startReady('obedient');
     await cluster.request({ type: 'restart', node: nodeId(1), wipe: false });
     const { event } = await seen.until(processEvent(1, 'ready', 2));
@@ -99,7 +99,7 @@ describe('a restart', () => {
   test.each([
     ['a wiped disk', 'disk', true],
     ['memory storage', 'memory', false],
-  ] as const)('a restart with %s has lost its seat', async (_name, storage, wipe) => {
+  ] as const)('with %s leaves the node unable to vote', async (_name, storage, wipe) => {
     const { cluster, seen } = await startReady('obedient', { storage });
     expect(await cluster.request({ type: 'restart', node: nodeId(1), wipe })).toEqual({ ok: true });
     expect(await seen.until(processEvent(1, 'ready', 2))).toMatchObject({ event: { canVote: false } });
@@ -107,7 +107,7 @@ describe('a restart', () => {
     expect(heardBy(seen, 1, 2).at(-1)).toMatchObject({ type: 'peers', seated: false });
   });
 
-  test('is told the faults, the pace and the decree in force', async () => {
+  test('sends the current faults, pace and decree to the new process', async () => {
     const { cluster, seen } = await startReady('obedient');
     await cluster.request({ type: 'kill', node: nodeId(1) });
     await cluster.request({ type: 'loss', node: nodeId(2), lossRatio: 0.25 });
@@ -129,7 +129,7 @@ describe('a restart', () => {
     expect(peers).toMatchObject({ decree: 1 });
   });
 
-  test('of a node that runs ends it first', async () => {
+  test('of a running node ends the old process first', async () => {
     const { cluster, seen } = await startReady('obedient');
     expect(await cluster.request({ type: 'restart', node: nodeId(1), wipe: false })).toEqual({ ok: true });
     await seen.until(processEvent(1, 'spawned', 2));
@@ -137,7 +137,7 @@ describe('a restart', () => {
     expect(types).toEqual(['spawned', 'ready', 'ending', 'exited', 'spawned']);
   });
 
-  test('that two ask for at once happens once', async () => {
+  test('that is requested twice concurrently happens once', async () => {
     const { cluster } = await startReady('obedient');
     const restart = { type: 'restart', node: nodeId(1), wipe: false } as const;
     const answers = await Promise.all([cluster.request(restart), cluster.request(restart)]);

@@ -4,7 +4,7 @@ import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../src/schema/
 
 export type Observer = {
   readonly records: readonly TraceRecord[];
-  /** The first record, now or later, that this holds for. */
+  /** Resolves with the first record, past or future, that matches the predicate. */
   until<Found extends TraceRecord>(holds: (record: TraceRecord) => record is Found): Promise<Found>;
   untilSome(holds: (record: TraceRecord) => boolean): Promise<TraceRecord>;
   events(node: number): readonly ProcessEvent[];
@@ -45,7 +45,7 @@ export function isProcess(record: TraceRecord): record is ProcessRecord {
   return record.kind === 'process';
 }
 
-/** A process record of this node's `incarnation` with this event. */
+/** Returns a predicate for the process record with this node, event type and incarnation. */
 export function processEvent(node: number, type: ProcessEvent['type'], incarnation = 1) {
   return (record: TraceRecord): record is ProcessRecord =>
     isProcess(record) &&

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** A zombie counts as gone: it runs no more, and who reaps it is not our concern once its parent is dead. */
+/** A zombie counts as exited, since it no longer runs. Once its parent is dead, reaping it is not our job. */
 export function isGone(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -12,11 +12,11 @@ export function isGone(pid: number): boolean {
   try {
     return / Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
-    return process.platform === 'linux'; // It went while we asked; other systems have no such file.
+    return process.platform === 'linux'; // The process has just exited. Other systems have no /proc.
   }
 }
 
-/** Settles once it holds. Nobody tells us how processes of others are, so this asks again and again. */
+/** Resolves once `holds` returns true. It polls, since we get no events from processes that are not our children. */
 export async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await delay(10);
 }

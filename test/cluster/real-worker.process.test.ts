@@ -30,7 +30,7 @@ test('learner and client decide the value of the client, and the trace has no ga
   }
 });
 
-test('an acceptor that is killed and restarted from its disk keeps its seat and its promise', async () => {
+test('an acceptor that is killed and restarted from its disk keeps its promise and can vote', async () => {
   const { cluster, seen } = await start(realWorker, { clients, storage: 'disk' });
   await decided(seen, 5, 0);
   await cluster.request({ type: 'kill', node: nodeId(1) });
@@ -47,7 +47,7 @@ test('an acceptor that is killed and restarted from its disk keeps its seat and 
   expect(await decided(seen, 5, 1)).toBe('red');
 });
 
-test('an acceptor whose disk was wiped votes no more', async () => {
+test('an acceptor whose disk was wiped no longer votes', async () => {
   const { cluster, seen } = await start(realWorker, { clients, storage: 'disk' });
   await decided(seen, 5, 0);
   await cluster.request({ type: 'restart', node: nodeId(1), wipe: true });
@@ -58,7 +58,7 @@ test('an acceptor whose disk was wiped votes no more', async () => {
   expect(votes.some((record) => sends(record, 'promise') || sends(record, 'accepted'))).toBe(false);
 });
 
-test('a value by key is decided by a client that waited for one', async () => {
+test('a value that the user proposes through a waiting client is decided', async () => {
   const { cluster, seen } = await startReady(realWorker);
   const propose = { type: 'propose', value: 'green', proposer: null, client: null } as const;
   expect(await cluster.request(propose)).toEqual({ ok: true });

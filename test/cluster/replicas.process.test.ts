@@ -33,7 +33,7 @@ const configurationOf = (app: AppName): Preset['configuration'] => ({
   },
 });
 
-/** Three replicas and a client, 3, that does this by itself. */
+/** Returns a preset with three replicas and a client, node 3, that runs `workload`. */
 const replicas = (app: AppName, workload: Workload | null, changes: Partial<Preset> = {}): Partial<Preset> => ({
   configuration: configurationOf(app),
   clients: [{ node: nodeId(3), value: null, proposerIndex: 0, afterMs: 0, ...(workload === null ? {} : { workload }) }],
@@ -58,7 +58,7 @@ const resultsOf = (records: readonly TraceRecord[]): readonly string[] =>
     .flatMap((record) => (record.kind === 'step' && record.node === 3 ? record.effects : []))
     .flatMap((effect) => (effect.type === 'respond' ? [effect.result] : []));
 
-/** The results of the client's first so many operations. */
+/** Waits until the client has at least `count` results, and returns them. */
 async function results(seen: Observer, count: number): Promise<readonly string[]> {
   let answered = 0;
   await seen.untilSome((record) => {
@@ -70,7 +70,7 @@ async function results(seen: Observer, count: number): Promise<readonly string[]
 
 const propose = (value: string) => ({ type: 'propose', value, proposer: null, client: null }) as const;
 
-test('a client is served, by its own plan and by key', async () => {
+test('replicas answer the operations of a workload and those that the user enters', async () => {
   const { cluster, seen } = await startReady(realWorker, replicas('kv', lane('put a 1', 'append a 2', 'get a')));
   expect(await results(seen, 3)).toEqual(['ok', expect.any(String), '12']);
   expect(await cluster.request(propose('put b 7'))).toEqual({ ok: true });
@@ -80,7 +80,7 @@ test('a client is served, by its own plan and by key', async () => {
   expect(await cluster.request(propose(''))).toMatchObject({ ok: false });
 });
 
-test('what a replica promised and executed is there after a kill -9, and its seat is the same', async () => {
+test('replicas keep their state and their disk ids after kill -9', async () => {
   const { cluster, seen } = await start(realWorker, replicas('kv', lane('put a 1'), { storage: 'disk' }));
   await results(seen, 1);
   for (const node of ids(0, 1, 2)) await cluster.request({ type: 'kill', node });
@@ -99,7 +99,7 @@ test('what a replica promised and executed is there after a kill -9, and its sea
   expect(disksOf(2)).toEqual(disksOf(1));
 });
 
-test('a wiped replica comes back with another disk, learns the log, and its vote does not count', async () => {
+test('a wiped replica restarts with a new disk and learns the log, but accepts nothing', async () => {
   const { cluster, seen } = await start(realWorker, replicas('kv', lane('put a 1'), { storage: 'disk' }));
   await results(seen, 1);
   await cluster.request({ type: 'restart', node: nodeId(2), wipe: true });
@@ -136,7 +136,7 @@ test('each replica of a chat keeps its lines in a file', async () => {
 test.each<[TraceLevel, readonly string[]]>([
   ['decisions', ['facts', 'counts']],
   ['counters', ['counts']],
-])('at trace level %s a load is told as %j, without a gap', async (trace, kinds) => {
+])('at trace level %s nodes report a load as %j records, without a gap', async (trace, kinds) => {
   const { cluster, seen } = await startReady(realWorker, replicas('kv', null, { trace }));
   expect(await cluster.request({ type: 'load', client: null, workload: loadOf(300) })).toEqual({ ok: true });
   const last = await seen.untilSome((record) => record.kind === 'counts' && record.answered >= 300);

@@ -1,3 +1,4 @@
+/** Run folders: their permissions, their locks and control files, and the removal of stale ones. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -26,7 +27,7 @@ import {
   writeControlFile,
 } from '../../src/cluster/run-folder.js';
 
-/** As in a container that was started with a user id of no name. */
+/** Simulates a container whose user id has no user name. */
 vi.mock('node:os', async (original) => ({
   ...(await original<typeof import('node:os')>()),
   userInfo: () => {
@@ -65,13 +66,13 @@ test('every run has a folder of its own, below one that only this user can enter
   expect([existsSync(first.path), existsSync(second.path)]).toEqual([false, true]);
 });
 
-test('a runtime folder that others may enter is closed to them', () => {
+test('a runtime folder that others can access is restricted to this user', () => {
   mkdirSync(runtimeFolderPath(), { mode: 0o777 });
   planRunFolder();
   expect(statSync(runtimeFolderPath()).mode & 0o777).toBe(0o700);
 });
 
-test('a temporary folder that cannot be written is named, with what to do', () => {
+test('a temporary folder that cannot be written is refused, with advice', () => {
   const file = join(temporary, 'file');
   writeFileSync(file, '');
   vi.stubEnv('TMPDIR', file);
@@ -84,7 +85,7 @@ test('a runtime folder that is a link is refused', () => {
   expect(() => planRunFolder()).toThrow(/must be a folder, not a link/);
 });
 
-/** The folder of a run whose program was killed, and the guard with it: its lock is there, and nobody holds it. */
+/** Creates the folder of a run whose program and guard were killed. Its lock file exists, but no process holds it. */
 async function abandoned(): Promise<string> {
   const { path } = planRunFolder();
   mkdirSync(path);
@@ -96,10 +97,10 @@ async function abandoned(): Promise<string> {
   return path;
 }
 
-test('a sweep removes the folders of runs that nobody holds any more, and no others', async () => {
+test('removeStaleRunFolders() removes abandoned run folders and no others', async () => {
   const { path: own } = createRunFolder();
   const left = await abandoned();
-  // Of a run that sees other process ids than we do, or another kernel: nothing here says that it is over.
+  // Folders of runs in another pid namespace or under another kernel. Nothing shows that these runs have ended.
   const elsewhere = own.replace(`run-${process.pid}-`, `run-${spawnSync('true').pid}-`);
   renameSync(own, elsewhere);
   const foreign = join(runtimeFolderPath(), `run-${process.pid}-0badc0de-abcdef`);
@@ -114,10 +115,10 @@ test('a sweep removes the folders of runs that nobody holds any more, and no oth
   expect(isThere).toEqual([true, true, true, true, false, false]);
 });
 
-test('a run that is just beginning is never taken for one that is over', async () => {
+test('the folder of a run that is just starting is never removed as stale', async () => {
   const { listen } = Server.prototype;
   const seen: (readonly string[])[] = [];
-  // The system makes the socket first, and listens on it after that: whoever looks in between finds nobody there.
+  // The system creates the socket file before it listens. In between, the lock would look abandoned.
   vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server, ...words: unknown[]) {
     Reflect.apply(listen, this, words);
     seen.push(readdirSync(join(runtimeFolderPath(), readdirSync(runtimeFolderPath())[0] ?? '')));
@@ -131,14 +132,14 @@ test('a run that is just beginning is never taken for one that is over', async (
   expect(existsSync(path)).toBe(true);
 });
 
-test('a run is known to live in a temporary folder with a long name, too', async () => {
+test('a live run is also found in a temporary folder with a very long path', async () => {
   vi.stubEnv('TMPDIR', join(temporary, 'long'.repeat(30)));
   const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid };
   writeControlFile(createRunFolder(), control);
   expect(await findControlFile(4711)).toEqual(control);
 });
 
-test('a control file is found by the port of its run, as long as that runs', async () => {
+test('a control file is found by the port of its run, but only while the run is alive', async () => {
   const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid };
   writeControlFile(createRunFolder(), control);
   const left = { ...planRunFolder(), controlFilePath: join(await abandoned(), 'control.json') };

@@ -19,7 +19,7 @@ describe('the beginning of a run', () => {
     expect(seen.records[0]).toMatchObject({ version: 1, program: 'test', url: cluster.url, node: null, sequence: 0 });
   });
 
-  test('a worker is told faults and pace before the peers, with every seat and its disk', async () => {
+  test('a worker receives faults and pace first, then all peers with their disk ids', async () => {
     const { seen } = await startReady('obedient');
     await hears(seen, 3, 'peers');
     const heard = heardBy(seen, 3);
@@ -39,14 +39,14 @@ describe('the beginning of a run', () => {
     expect(own.map(({ sequence }) => sequence)).toEqual(own.map((_, index) => index));
   });
 
-  test('a worker that dies before it says hello is reported, and the rest begin without it', async () => {
+  test('a worker that exits before its hello is reported, and the others start without it', async () => {
     const { seen } = await startReady('one-exits-at-once');
     const { event } = await seen.until(processEvent(0, 'exited'));
     expect(event).toMatchObject({ code: 7, signal: null, expected: false });
     expect(seen.events(1)).toContainEqual(expect.objectContaining({ type: 'ready', canVote: true }));
   });
 
-  test('when no worker comes up the cluster closes itself with a sentence and the last words', async () => {
+  test('if no worker starts, the cluster closes and reports the last stderr line of a worker', async () => {
     const { cluster } = await start('exits-at-once');
     const reason = 'no node started: node 0 ended with exit code 7: nothing works here';
     expect(await cluster.ready).toEqual({
@@ -58,7 +58,7 @@ describe('the beginning of a run', () => {
   });
 
   test.runIf(process.env.PAXOS_TUI_LONG)(
-    'a worker that never says hello does not hold up the start for ever',
+    'a worker that never sends a hello does not block the start for ever',
     async () => {
       const { cluster } = await start('never-says-hello');
       expect(await cluster.ready).toEqual({ ok: false, reason: 'no node started: none was ready after 15 seconds' });
@@ -86,7 +86,7 @@ describe('the beginning of a run', () => {
     expect(runFolders()).toEqual(before);
   });
 
-  test('a worker is told more than a pipe holds', async () => {
+  test('a worker receives options that are larger than a pipe buffer', async () => {
     const operations = Array.from({ length: 20_000 }, (_, index) => `put A ${index}`);
     const workload = { type: 'lanes', lanes: [operations], pauseMinMs: 0, pauseMaxMs: 0 } as const;
     const client = { node: nodeId(5), value: null, proposerIndex: 0, afterMs: 0, workload };
@@ -95,7 +95,7 @@ describe('the beginning of a run', () => {
   });
 });
 
-/** Of this process: others run clusters at the same time. */
+/** Returns only the run folders of this process, since other tests run clusters at the same time. */
 function runFolders(): readonly string[] {
   if (!existsSync(runtimeFolderPath())) return [];
   return readdirSync(runtimeFolderPath()).filter((name) => name.startsWith(`run-${process.pid}-`));

@@ -5,7 +5,7 @@
 import { vi } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';
 
-/** How many messages arrived, and a sentence for each that was told to come too early. */
+/** Returns the number of received messages, and a sentence for each whose receipt was recorded before its send. */
 export function readArrivals(records: readonly TraceRecord[]): { readonly count: number; readonly early: string[] } {
   const sentAtMs = new Map<string, number>();
   for (const record of records) {
@@ -24,7 +24,7 @@ export function readArrivals(records: readonly TraceRecord[]): { readonly count:
   return { count, early };
 }
 
-/** In this process somebody sets the wall clock between one question and the next, until mocks are restored. */
+/** Makes the wall clock of this process jump between any two calls of `Date.now`, until the mocks are restored. */
 export function setWallClockAllTheTime(): void {
   const now = Date.now;
   let questions = 0;

@@ -30,7 +30,7 @@ test.each([
     },
   ],
   [{ type: 'load', client: 3, workload: null }],
-])('%j', (request) => {
+])('accepts %j', (request) => {
   expect(parse(request)).toEqual({ type: 'request', id: 1, request });
 });
 
@@ -47,6 +47,6 @@ test.each([
   [{ type: 'load', client: null }],
   [{ type: 'load', client: 'c3', workload: null }],
   [{ type: 'load', client: 3, workload: { type: 'lanes', lanes: ['put a 1'], pauseMinMs: 0, pauseMaxMs: 0 } }],
-])('not %j', (request) => {
+])('refuses %j', (request) => {
   expect(parse(request)).toBeNull();
 });

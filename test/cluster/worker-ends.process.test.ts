@@ -25,14 +25,14 @@ describe('the end of a worker', () => {
     const { cluster, seen } = await startReady('crashes-as-planned', { crashes: [crash] });
     const { event } = await seen.until(processEvent(1, 'exited'));
     expect(event).toMatchObject({ code: 42, expected: true, crashPoint: 'before-persist of prepare number 1' });
-    // Restarted, it gets past that point.
+    // After a restart, the worker does not crash at that point again.
     expect(await cluster.request({ type: 'restart', node: nodeId(1), wipe: false })).toEqual({ ok: true });
     await seen.until(processEvent(1, 'ready', 2));
     expect(await cluster.request({ type: 'stop', node: nodeId(1) })).toEqual({ ok: true });
     expect(await seen.until(processEvent(1, 'exited', 2))).toMatchObject({ event: { code: 0, crashPoint: null } });
   });
 
-  test('a worker that talks nonsense loses its link, with a note', async () => {
+  test('a worker that sends invalid frames is disconnected, with a note', async () => {
     const { seen } = await startReady('bad-frames');
     const note = await seen.untilSome((record) => record.kind === 'note');
     expect(note).toMatchObject({
@@ -43,13 +43,13 @@ describe('the end of a worker', () => {
 });
 
 describe('the link of a worker', () => {
-  test('may be lost and come back, without a second beginning', async () => {
+  test('can be lost and reconnected without recording a second start', async () => {
     const { cluster, seen } = await startReady('loses-its-link', { storage: 'disk' });
     for (const lies of [true, false]) {
       expect(await cluster.request({ type: 'disk-lies', node: nodeId(1), lies })).toEqual({ ok: true });
     }
     await seen.untilSome(() => heardBy(seen, 1).filter(({ type }) => type === 'peers').length === 1);
-    // It may have missed that its disk is honest again.
+    // While it was disconnected, the worker may have missed that its disk stopped lying.
     await seen.untilSome(() => heardBy(seen, 1).some((frame) => frame.type === 'disk-lies' && !frame.lies));
     expect(seen.events(1).filter(({ type }) => type === 'spawned' || type === 'ready')).toHaveLength(2);
   });

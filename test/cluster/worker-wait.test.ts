@@ -5,7 +5,7 @@ import { processorTicks, waitForBusyWorkers } from '../../src/cluster/worker-wai
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** `works(second)`: the processor time of the one worker that is late; null where nobody knows. */
+/** Waits for one slow worker. `works(second)` returns its processor ticks so far, or null if they are unknown. */
 function waited(works: (second: number) => number | null): { readonly busy: number; readonly over: number | null } {
   const seen = { busy: 0, over: null as number | null };
   const beganMs = Date.now();
@@ -22,7 +22,7 @@ function waited(works: (second: number) => number | null): { readonly busy: numb
   return seen;
 }
 
-/** As Linux tells it of a process that never gets a turn. */
+/** Returns the ticks from fake /proc files of a process that waits for the processor and never gets it. */
 function starved(second: number): number | null {
   return processorTicks(1, (path) =>
     path.endsWith('/schedstat') ? `1000 ${second * 1e9} 10\n` : `1 (node) R ${'0 '.repeat(10)}7 3 0\n`,
@@ -30,12 +30,20 @@ function starved(second: number): number | null {
 }
 
 test.each<[string, (second: number) => number | null, ReturnType<typeof waited>]>([
-  ['one that is idle from the beginning', () => 0, { busy: 0, over: 15 }],
-  ['one that is all but idle after its start', (second) => 300 + second / 5, { busy: 0, over: 15 }],
-  ['one that works for forty seconds', (second) => Math.min(second, 40) * 10, { busy: 1, over: 45 }],
-  ['one that works on', (second) => second * 10, { busy: 1, over: null }],
-  ['one that waits for its turn for forty seconds', (second) => starved(Math.min(second, 40)), { busy: 1, over: 45 }],
-  ['one of which nobody knows', () => null, { busy: 1, over: 60 }],
+  ['a worker that is idle from the start times out after 15 s', () => 0, { busy: 0, over: 15 }],
+  [
+    'a worker that is almost idle after its start times out after 15 s',
+    (second) => 300 + second / 5,
+    { busy: 0, over: 15 },
+  ],
+  ['a worker that works for 40 s times out after 45 s', (second) => Math.min(second, 40) * 10, { busy: 1, over: 45 }],
+  ['a worker that keeps working never times out', (second) => second * 10, { busy: 1, over: null }],
+  [
+    'a worker starved of CPU for 40 s times out after 45 s',
+    (second) => starved(Math.min(second, 40)),
+    { busy: 1, over: 45 },
+  ],
+  ['a worker with unknown processor time times out after 60 s', () => null, { busy: 1, over: 60 }],
 ])('%s', (_, works, expected) => {
   expect(waited(works)).toEqual(expected);
 });

@@ -13,7 +13,7 @@ const count = process.env.PAXOS_TUI_LONG === undefined ? 200 : 5_000;
 const bridge = await openBridge(3);
 afterAll(() => bridge?.close());
 
-/** Who runs where, by the host's place. */
+/** The role, id and host index of each process. */
 const seats: readonly (readonly [Role, number, number])[] = [
   ['acceptor', 1, 0],
   ['acceptor', 2, 1],
@@ -26,10 +26,10 @@ const seats: readonly (readonly [Role, number, number])[] = [
 
 const why = bridge === null ? ' (skipped: this user may not have network namespaces with a bridge)' : '';
 
-test.skipIf(bridge === null)(`all is learned on three hosts at 10 % loss, and over a pulled cable${why}`, async () => {
+test.skipIf(bridge === null)(`three hosts learn all values despite 10 % loss and a pulled cable${why}`, async () => {
   if (bridge === null) return;
   const { hosts } = bridge;
-  // Some kernels lose nothing on request; then each receiver does.
+  // If the kernel cannot drop datagrams, each receiver drops them itself.
   const isKernel = hosts.every((host) => host.lose(0.1));
   const [first] = hosts;
   if (first === undefined) throw new RangeError('no host');
@@ -47,7 +47,7 @@ test.skipIf(bridge === null)(`all is learned on three hosts at 10 % loss, and ov
     const all = seats.map(([role, id, host]) => startAt(role, id, hosts[host]));
     all.push(startAt('client', 1, hosts[0]));
     await untilLearned(count);
-    // An acceptor, a learner and a proposer are out of reach for the rest, until the others have it all.
+    // Disconnects an acceptor, a learner and a proposer until the other learner has all remaining values.
     bridge.plug(2, false);
     all.push(startAt('client', 2, hosts[1]));
     await until(

@@ -16,7 +16,7 @@ import { type Bench, openBench, type Started, until } from './program.js';
 import { drawValues } from './scenarios.js';
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-/** Of each client, between two kills. */
+/** Number of values that each client submits between two kills. */
 const burst = isLong ? 2_000 : 250;
 
 const fileOf = (bench: Bench, name: string): ValueFile =>
@@ -40,7 +40,7 @@ const startAll = (
   ...options: readonly string[]
 ): Started[] => Array.from({ length: count }, (_, index) => bench.start(role, index + 1, options));
 
-/** Who took office last, by what they say. */
+/** Returns the proposer that became leader last, according to the proposers' logs. */
 async function leaderOf(proposers: readonly Started[]): Promise<Started> {
   const roundOf = ({ stderr }: Started): number =>
     Math.max(-1, ...[...stderr().matchAll(/ leads at (\d+)\.\w+ from /g)].map(([, round]) => Number(round)));
@@ -73,7 +73,9 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
     const proposers = startAll(bench, 'proposer', 2, '--log-level', 'info');
     const clients = [1, 2].map((id) => bench.start('client', id, [], { input: 'pipe' }));
     let given = 0;
-    /** More is on its way than was learned. */
+    /**
+     * Submits another burst, and waits until learner 1 has learned at least one value more than the earlier bursts had.
+     */
     const flow = async (): Promise<void> => {
       for (const [index, { process: client }] of clients.entries()) {
         client.stdin?.write(
@@ -121,7 +123,7 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
   });
 });
 
-test.concurrent('SIGTERM in the midst ends every role at once, with the files whole', async () => {
+test.concurrent('SIGTERM under load ends every role at once, and leaves no partial line', async () => {
   const values = [drawValues(burst * 40, 7), drawValues(burst * 40, 8)];
   await withBench(values, async (bench) => {
     const all = [
@@ -143,7 +145,7 @@ test.concurrent('SIGTERM in the midst ends every role at once, with the files wh
     expect(all.map(({ stderr }) => stderr()).join('')).toBe('');
     const [one, other] = ['learn1', 'learn2'].map((name) => fileOf(bench, name)) as [ValueFile, ValueFile];
     expect([one.isTorn, other.isTorn]).toEqual([false, false]);
-    // Each came as far as it came, on the same way.
+    // The learners may have stopped at different points, but their common prefix must be equal.
     const length = Math.min(one.values.length, other.values.length);
     const cut = (file: ValueFile): ValueFile => ({ ...file, values: file.values.slice(0, length) });
     expect(findOrderDifference(cut(one), cut(other))).toBe(null);

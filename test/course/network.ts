@@ -8,11 +8,11 @@ import { once } from 'node:events';
 export type Network = {
   /** IPv4 address of the interface that nodes are to use. */
   readonly address: string;
-  /** What stands before a command that is to run in it. */
+  /** The command prefix that runs a program in this network. */
   readonly prefix: readonly string[];
-  /** The kernel loses this share of what arrives for the groups; false where it cannot be asked to. */
+  /** Makes the kernel drop this share of incoming multicast datagrams. Returns false if that is not possible. */
   lose(ratio: number): boolean;
-  /** How many datagrams it lost so. */
+  /** Returns how many datagrams the kernel has dropped because of `lose`. */
   lost(): number;
   close(): void;
 };
@@ -27,13 +27,13 @@ function output(words: readonly string[]): string {
   return spawnSync(command, rest, { stdio: ['ignore', 'pipe', 'ignore'], encoding: 'utf8' }).stdout ?? '';
 }
 
-/** Root, or a user who may be root in a namespace of its own. */
+/** Commands that create a network namespace: one for root, and one for a user who may create user namespaces. */
 const unshares = [
   ['unshare', '--net'],
   ['unshare', '--user', '--map-root-user', '--net'],
 ];
 
-/** The kernel's loss is drawn before a datagram is handed to its receivers: all on one host lose the same ones. */
+/** The kernel drops a datagram before it reaches any socket, so all receivers on a host lose the same datagrams. */
 const firewalls = (ratio: number): readonly (readonly string[])[] => [
   `iptables -A INPUT -d 224.0.0.0/4 -m statistic --mode random --probability ${ratio} -j DROP`.split(' '),
   [
@@ -43,7 +43,7 @@ const firewalls = (ratio: number): readonly (readonly string[])[] => [
   ],
 ];
 
-/** A process that holds a namespace; null where this user may have none. */
+/** Starts a process that keeps a namespace alive. Returns null if this user may not create one. */
 async function hold(unshare: readonly string[]): Promise<ChildProcess | null> {
   const [command = '', ...words] = unshare;
   // The namespace lives as long as this process, which waits for the end of its input.
@@ -69,7 +69,7 @@ function networkOf(holder: ChildProcess, isOfUser: boolean, address: string): Ne
   };
 }
 
-/** Null where this user may have none. */
+/** Creates a network namespace. Returns null if this user may not create one. */
 export async function openNamespace(): Promise<Network | null> {
   const unshare = unshares.find((words) => run([...words, 'ip', 'link', 'set', 'lo', 'up']));
   if (unshare === undefined) return null;
@@ -87,14 +87,14 @@ export const ownLoopback: Network = {
 
 export type Bridge = {
   readonly hosts: readonly Network[];
-  /** Pulls a host's cable, by its place, or puts it in again. */
+  /** Disconnects or reconnects the host with this index. */
   plug(host: number, isIn: boolean): void;
   close(): void;
 };
 
 /**
- * Hosts with a cable each to one bridge, all in namespaces, with addresses from 10.77.0.1 on. Null where this user may
- * not build such a thing.
+ * Creates hosts that are linked to one bridge, each in its own namespace, with addresses from 10.77.0.1 on. Returns
+ * null if this user may not create them.
  */
 export async function openBridge(count: number): Promise<Bridge | null> {
   const [asRoot = []] = unshares;

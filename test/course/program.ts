@@ -23,9 +23,9 @@ export type Started = {
 };
 
 type Place = {
-  /** Of a client: values come from the test, and not from its file. */
+  /** With 'pipe', a client reads its values from the test instead of its file. */
   readonly input?: 'pipe' | null;
-  /** In place of the one that all are in. */
+  /** Runs the process in this network instead of the shared one. */
   readonly host?: Network;
 };
 
@@ -33,17 +33,17 @@ export type Bench = {
   readonly folder: string;
   /** Absolute path of a file in the harness's folder. */
   file(name: string): string;
-  /** The harness's way: learner ID into learnID, client ID from propID. */
+  /** Starts a role as the harness does: learner ID writes the file learnID, and client ID reads the file propID. */
   start(role: Role, id: number, options?: readonly string[], place?: Place): Started;
   lines(name: string): readonly string[];
-  /** SIGTERM to all; settles when all are gone, with how long the slowest took, less what the machine was late. */
+  /** Sends SIGTERM to all processes and waits for them. Returns the time taken, minus the machine's timer delays. */
   end(): Promise<number>;
   close(): void;
 };
 
 let groupsDrawn = 0;
 
-/** The course's file, with blanks as they occur there: two in a row, and no end of the last line. */
+/** Returns a config file with the oddities of the course's file: double spaces, and no final newline. */
 function confOf(): string {
   const number = process.pid * 8 + groupsDrawn++;
   const group = `239.255.${Math.floor(number / 250) % 250}.${(number % 250) + 1}`;
@@ -52,7 +52,7 @@ function confOf(): string {
   return `${firstLines}acceptors ${group} ${port + 2}\nlearners ${group} ${port + 3}`;
 }
 
-/** `from`: the folder that is copied; the built one unless it is said. */
+/** `from` is the folder that is copied. The default is the built course folder. */
 export function openBench(network: Network, values: readonly (readonly string[])[], from = built): Bench {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-course-'));
   const file = (name: string): string => path.join(folder, name);
@@ -113,7 +113,7 @@ function startIn(
   return { process: child, stderr: () => stderr, exit };
 }
 
-/** Looks again and again; rejects with what `seen` says when the time is over. */
+/** Polls until `isSo` returns true. After `withinMs`, rejects with the text from `seen`. */
 export async function until(isSo: () => boolean, withinMs: number, seen: () => string): Promise<void> {
   const deadline = performance.now() + withinMs;
   while (!isSo()) {

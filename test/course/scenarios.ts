@@ -10,15 +10,15 @@ import type { Network } from './network.js';
 import { type Bench, openBench, until } from './program.js';
 
 export type Pauses = {
-  /** After the acceptors, and after the learners. */
+  /** The pause after starting the acceptors, and after starting the learners. */
   readonly shortMs: number;
-  /** Before the clients. */
+  /** The pause before starting the clients. */
   readonly longMs: number;
-  /** From the clients' start on, all must be learned in this time. */
+  /** Time limit for learning all values, counted from the start of the clients. */
   readonly learnMs: number;
 };
 
-/** Those of the harness. */
+/** The pauses of the course's harness. */
 export const ownPauses: Pauses = { shortMs: 1_000, longMs: 10_000, learnMs: 5_000 };
 
 export type Scenario = {
@@ -39,11 +39,11 @@ export const scenarios: readonly Scenario[] = [
 export type Outcome = {
   readonly checks: readonly CourseCheck[];
   readonly isSound: boolean;
-  /** From the clients' start until both learners had all. */
+  /** Time from the start of the clients until both learners had all values. */
   readonly learnedMs: number;
   readonly endedMs: number;
   readonly stderr: string;
-  /** By the kernel; null where receivers lost for themselves, or nothing was to be lost. */
+  /** Number of datagrams that the kernel dropped. Null if the receivers dropped them, or if there was no loss. */
   readonly lost: number | null;
 };
 
@@ -56,7 +56,7 @@ export function drawValues(count: number, seed: number): readonly string[] {
   });
 }
 
-/** `from`: the folder of the implementation; the built one unless it is said. */
+/** `from` is the folder of the implementation. The default is the built course folder. */
 export async function play(
   scenario: Scenario,
   network: Network,
@@ -68,7 +68,7 @@ export async function play(
   const bench = openBench(network, values, from);
   try {
     const inKernel = scenario.lossRatio > 0 && network.lose(scenario.lossRatio);
-    // Where the kernel cannot be asked, each receiver loses for itself.
+    // If the kernel cannot drop datagrams, each receiver drops them itself.
     const options = scenario.lossRatio > 0 && !inKernel ? ['--loss', String(scenario.lossRatio)] : [];
     const stderr = await (scenario.isLate ? startLate : startAll)(bench, scenario, pauses, options);
     const sinceMs = performance.now();
@@ -95,7 +95,7 @@ export async function play(
   }
 }
 
-/** Answers what gathers all that was said on standard error. */
+/** Returns the stderr output of the started processes so far. */
 type Gather = () => string;
 
 async function startAll(bench: Bench, scenario: Scenario, pauses: Pauses, options: readonly string[]): Promise<Gather> {
@@ -109,7 +109,7 @@ async function startAll(bench: Bench, scenario: Scenario, pauses: Pauses, option
   return () => started.map(({ stderr }) => stderr()).join('');
 }
 
-/** Learner 2 comes when client 1 has been at work for a while. */
+/** Starts learner 2 only after client 1 has run for a while. */
 async function startLate(
   bench: Bench,
   scenario: Scenario,
@@ -128,7 +128,7 @@ async function startLate(
 
 const ids = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
 
-/** With too few acceptors the whole time is waited for in vain. */
+/** Waits until both learners have all values, and returns the time taken. Without a quorum, waits for `withinMs`. */
 async function learned(
   bench: Bench,
   { acceptors }: Scenario,

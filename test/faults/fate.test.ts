@@ -1,3 +1,4 @@
+/** The fate of a message: whether fault rules and partitions lose, duplicate, delay or reorder it. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -72,7 +73,7 @@ describe('fate', () => {
     expect(lost).toBeLessThan(76_000);
   });
 
-  test('what any rule does to a message is done, whichever rules come before and after it', () => {
+  test('the effects of all matching rules combine, in any order of the rules', () => {
     const twice: FaultRule = { ...noFault, duplicateRatio: 1 };
     const late: FaultRule = { ...noFault, delayMinMs: 10, delayMaxMs: 10 };
     const lossy: FaultRule = { ...noFault, lossRatio: 1 };
@@ -88,7 +89,7 @@ describe('fate', () => {
     expect(fateUnder([late, overtaken], 1)).toEqual([10 + laterLagMs]);
   });
 
-  test('each receiver of one message has a fate of its own', () => {
+  test('the fate of a message is drawn independently for each receiver', () => {
     const rules = [{ ...noFault, lossRatio: 0.5 }];
     let same = 0;
     for (let step = 0; step < draws; step++) {
@@ -98,7 +99,7 @@ describe('fate', () => {
     expect(same).toBeLessThan(51_000);
   });
 
-  test('what one rule does to a message does not depend on whether another applies to it', () => {
+  test('the draws of one rule do not depend on whether another rule matches', () => {
     const elsewhere: FaultRule = { ...noFault, from: nodeId(9), lossRatio: 1, delayMaxMs: 50 };
     const loss: FaultRule = { ...noFault, lossRatio: 0.3 };
     const matching: FaultRule = { ...elsewhere, from: null, lossRatio: 0 };
@@ -118,7 +119,7 @@ describe('fate', () => {
     expect(isLost(fateUnder([{ ...noFault, ...link, lossRatio: 1 }], 1))).toBe(applies);
   });
 
-  test('delays stay in their range, add up, and are stretched with the pace, whose hop comes on top', () => {
+  test('delays stay in their range, add up, scale with the pace, and add to its base delay', () => {
     const rule: FaultRule = { ...noFault, delayMinMs: 10, delayMaxMs: 20 };
     const { baseDelayMinMs, baseDelayMaxMs, timeScale } = paces.normal;
     const full = new Set<number>();
@@ -132,7 +133,7 @@ describe('fate', () => {
     expect([Math.min(...full), Math.max(...full)]).toEqual([20, 40]);
   });
 
-  test('both copies of a duplicated message have a delay of their own', () => {
+  test('each copy of a duplicated message gets its own delay', () => {
     const rules = [{ ...noFault, duplicateRatio: 1, delayMaxMs: 1000 }];
     const apart = Array.from({ length: 100 }, (_, step) => fateUnder(rules, step)).filter(([a, b]) => a !== b);
     expect(apart.length).toBeGreaterThan(90);
@@ -142,14 +143,14 @@ describe('fate', () => {
 describe('reordering', () => {
   const rule: FaultRule = { ...noFault, reorderRatio: 0.1 };
 
-  test('of 10 % holds up 9 to 11 %, and delays nothing else', () => {
+  test('of 10 % delays 9.5 to 10.5 % of the messages, and no others', () => {
     const late = countFates([rule], ([delayMs = 0]) => delayMs > 0);
     expect(late).toBeGreaterThan(9_500);
     expect(late).toBeLessThan(10_500);
   });
 
   test.each(['slow', 'fast', 'full'] as const)(
-    'lets a message be overtaken at the pace %s, and not for ever',
+    'delays a message by more than a round trip at the pace %s, but within a bound',
     (name) => {
       const pace = paces[name];
       const delaysMs = Array.from(
@@ -162,12 +163,12 @@ describe('reordering', () => {
     },
   );
 
-  test('holds up one copy of a duplicated message, which the other overtakes', () => {
+  test('delays one copy of a duplicated message, so that the other copy overtakes it', () => {
     const [first = 0, second = 0] = fateUnder([{ ...rule, reorderRatio: 1, duplicateRatio: 1 }], 1);
     expect(first).toBeGreaterThan(second);
   });
 
-  test('rules without it draw as they did before it existed', () => {
+  test('does not change the draws of rules that do not use it', () => {
     const before: FaultRule[] = [{ ...noFault, lossRatio: 0.3, duplicateRatio: 0.2, delayMaxMs: 50 }];
     const fates = Array.from({ length: 12 }, (_, step) => fateUnder(before, step).join(' ') || '-');
     expect(fates.join(', ')).toBe('29 9, 39, 10, -, -, -, -, -, 5, 38 8, -, -');
@@ -194,17 +195,17 @@ describe('a partition', () => {
   };
 
   test.each([
-    ['within a group', 0, 3, true],
-    ['within the other', 5, 4, true],
-    ['from one group to the other', 0, 4, false],
-    ['and back', 4, 0, false],
-    ['from a node that is in none', 2, 0, true],
-    ['to a node that is in none', 4, 2, true],
+    ['delivers within a group', 0, 3, true],
+    ['delivers within the other group', 5, 4, true],
+    ['drops from one group to the other', 0, 4, false],
+    ['drops in the opposite direction too', 4, 0, false],
+    ['delivers from a node that is in no group', 2, 0, true],
+    ['delivers to a node that is in no group', 4, 2, true],
   ])('%s', (_name, from, to, does) => {
     expect(passes(from, to)).toBe(does);
   });
 
-  test('lets other fates be as they are', () => {
+  test('does not change the fate of messages within a group', () => {
     const rules = [{ ...noFault, lossRatio: 0.5, delayMaxMs: 9 }];
     for (let step = 0; step < 100; step++) {
       const message = copy(step, 3);
@@ -215,12 +216,12 @@ describe('a partition', () => {
   });
 });
 
-describe('the name of a fate', () => {
+describe('deliveryFaultOf() classifies a delivery', () => {
   const pace: Pace = { baseDelayMinMs: 5, baseDelayMaxMs: 10, timeScale: 1 };
 
   test.each([
     ['nothing arrives: lost', [], { fate: 'lost', delayMs: 0 }],
-    ["a delay within the pace's own hop: plain delivery", [10], null],
+    ['a delay within the base delay of the pace: plain delivery', [10], null],
     ['a longer delay: delayed', [11], { fate: 'delayed', delayMs: 11 }],
     ['two copies: duplicated, with the delay of the first', [7, 30], { fate: 'duplicated', delayMs: 7 }],
   ] as const)('%s', (_name, delaysMs, name) => {

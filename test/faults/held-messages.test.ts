@@ -1,3 +1,4 @@
+/** Messages that are held back until the user delivers, drops or duplicates them. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createHeldMessages, heldMessagesMax } from '../../src/faults/held-messages.js';
@@ -13,7 +14,7 @@ function waitingRoom() {
   return { held, told };
 }
 
-describe('what waits for a hand', () => {
+describe('a held message', () => {
   test('is delivered in any order, each copy once', () => {
     const { held, told } = waitingRoom();
     held.add(key(1), 'a');
@@ -23,7 +24,7 @@ describe('what waits for a hand', () => {
     expect(told).toEqual(['1 held', '2 held', 'b of 2 delivered', 'a of 1 delivered']);
   });
 
-  test('is told as lost when it is dropped, and as held once more when it is duplicated', () => {
+  test('is reported as lost when it is dropped, and as held again when it is duplicated', () => {
     const { held, told } = waitingRoom();
     held.add(key(1), 'a');
     held.release(key(1), 'duplicate');
@@ -33,7 +34,7 @@ describe('what waits for a hand', () => {
     expect(held.release(key(1), 'duplicate')).toBe(false);
   });
 
-  test('has a bound, beyond which nothing is added', () => {
+  test('is not added once the limit of held messages is reached', () => {
     const { held, told } = waitingRoom();
     for (let step = 0; step < heldMessagesMax; step++) expect(held.add(key(step), 'x')).toBe(true);
     expect(held.add(key(heldMessagesMax), 'x')).toBe(false);

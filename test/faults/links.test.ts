@@ -21,7 +21,7 @@ const isLost = (links: BurstLossTracker, settings: FaultSettings, step: number, 
   return drawDeliveryDelays(settings, paces.full, message, links.updateLinkBursts(settings, message)).length === 0;
 };
 
-/** The losses of so many messages of one link, in their order. */
+/** Returns for each of `count` messages on one link whether it is lost. */
 function losses(settings: FaultSettings, links = createBurstLossTracker(), count = draws): boolean[] {
   return Array.from({ length: count }, (_, step) => isLost(links, settings, step));
 }
@@ -32,7 +32,7 @@ function statistics(lost: readonly boolean[]): { readonly lost: number; readonly
 }
 
 describe('bursts', () => {
-  test('with 5 % that begin one and 25 % that end it, a sixth is lost, four at a time', () => {
+  test('with a 5 % chance to begin and 25 % to end, a sixth is lost, four in a row on average', () => {
     const { lost, bursts } = statistics(losses(settingsOf([bursty({})])));
     expect(lost).toBeGreaterThan(15_900); // 100,000 * 5 / 30 = 16,667
     expect(lost).toBeLessThan(17_400);
@@ -40,13 +40,13 @@ describe('bursts', () => {
     expect(bursts).toBeLessThan(4_400);
   });
 
-  test('as many losses that come one by one come in far more and shorter runs', () => {
+  test('independent loss at the same rate gives far more and shorter runs of losses', () => {
     const alone = statistics(losses(settingsOf([{ ...noFault, lossRatio: 1 / 6 }])));
     expect(alone.lost).toBeGreaterThan(15_900);
     expect(alone.bursts).toBeGreaterThan(13_000);
   });
 
-  test('while it is bad, a link loses what the burst says, and else what the rule says', () => {
+  test("a link uses the burst's loss ratio in the bad state, and the rule's in the good state", () => {
     const settings = settingsOf([{ ...bursty({ lossRatio: 0.5 }), lossRatio: 0.1 }]);
     const { lost } = statistics(losses(settings));
     expect(lost).toBeGreaterThan(16_000); // 100,000 * (0.5 / 6 + 0.1 * 5 / 6) = 16,667
@@ -61,13 +61,13 @@ describe('bursts', () => {
     expect(statistics(losses(settingsOf([bursty(burst)]), createBurstLossTracker(), 1000)).lost).toBe(lost);
   });
 
-  test('the same seed and messages are lost again, and another seed loses others', () => {
+  test('the same seed loses the same messages, and another seed loses others', () => {
     const first = losses(settingsOf([bursty({})]), createBurstLossTracker(), 5000);
     expect(losses(settingsOf([bursty({})]), createBurstLossTracker(), 5000)).toEqual(first);
     expect(losses(settingsOf([bursty({})], 43), createBurstLossTracker(), 5000)).not.toEqual(first);
   });
 
-  test('links do not hear of each other: each loses the same, whatever passes on the others', () => {
+  test('the losses of a link do not depend on the traffic on other links', () => {
     const settings = settingsOf([bursty({})]);
     const alone = losses(settings, createBurstLossTracker(), 2000);
     const links = createBurstLossTracker();
@@ -79,7 +79,7 @@ describe('bursts', () => {
     expect(among).toEqual(alone);
   });
 
-  test('rules have chains of their own, and a message that a rule is not for does not step its chain', () => {
+  test('each rule has its own Markov chain, and only matching messages advance it', () => {
     const settings = settingsOf([{ ...bursty({}), to: nodeId(9) }, bursty({ enterRatio: 1, leaveRatio: 0 })]);
     const links = createBurstLossTracker();
     expect([...links.updateLinkBursts(settings, copy(0))]).toEqual([1]);
@@ -91,20 +91,20 @@ describe('bursts', () => {
     ]);
   });
 
-  test('a link that one rule finds bad for ever stays good for another that finds it good', () => {
+  test('a link can be in the bad state for one rule and in the good state for another', () => {
     const settings = settingsOf([bursty({ enterRatio: 1, leaveRatio: 0 }), bursty({ enterRatio: 0, leaveRatio: 0 })]);
     const links = createBurstLossTracker();
     for (let step = 0; step < 3; step++) expect([...links.updateLinkBursts(settings, copy(step))]).toEqual([0]);
   });
 
-  test('a link that one rule finds bad loses what that rule says, and not what others say of bad links', () => {
+  test('only rules for which a link is in the bad state apply their burst loss ratio', () => {
     const [deadly, mild] = [bursty({ lossRatio: 1 }), bursty({ lossRatio: 0 })];
     const isLostIf = (bad: readonly number[]): boolean =>
       drawDeliveryDelays(settingsOf([deadly, mild]), paces.full, copy(0), new Set(bad)).length === 0;
     expect([isLostIf([1]), isLostIf([0]), isLostIf([])]).toEqual([false, true, false]);
   });
 
-  test('new settings make every link good', () => {
+  test('new settings reset every link to the good state', () => {
     const links = createBurstLossTracker();
     const forEver = bursty({ enterRatio: 1, leaveRatio: 0 });
     expect(links.updateLinkBursts(settingsOf([forEver]), copy(0)).size).toBe(1);

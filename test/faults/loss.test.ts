@@ -1,3 +1,4 @@
+/** Setting the loss ratio for all links or for one node, while other fault rules stay. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { withLossRatio } from '../../src/faults/rules.js';
@@ -9,7 +10,7 @@ const node3 = (lossRatio: number): FaultRule[] => [
   { ...noFault, to: nodeId(3), lossRatio },
 ];
 
-describe('loss at a key', () => {
+describe('withLossRatio()', () => {
   test('loss for all links is one rule, for a node one in each direction', () => {
     expect(withLossRatio([], null, 0.2)).toEqual([all(0.2)]);
     expect(withLossRatio([], nodeId(3), 0.5)).toEqual(node3(0.5));
@@ -20,7 +21,7 @@ describe('loss at a key', () => {
     expect(withLossRatio([all(0.2), ...node3(0.5)], nodeId(3), 1)).toEqual([all(0.2), ...node3(1)]);
   });
 
-  test('a loss of 0 takes it away', () => {
+  test('a loss of 0 removes the rules', () => {
     expect(withLossRatio([all(0.2), ...node3(0.5)], nodeId(3), 0)).toEqual([all(0.2)]);
   });
 

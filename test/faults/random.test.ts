@@ -1,3 +1,4 @@
+/** The seeded random number generator, and the hash function for numbers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
@@ -6,7 +7,7 @@ const uint32 = fc.nat(0xffff_ffff);
 
 describe('seeded random numbers', () => {
   test('the same seed gives the same numbers, for ever', () => {
-    // Written down, since a seed in a bug report must show the same run in a later version.
+    // The numbers are fixed here, since a seed in a bug report must give the same run in later versions.
     const random = seededRandom(6);
     expect([random.next(), random.next(), random.next()]).toEqual([972_137_158, 2_043_513_237, 4_122_425_460]);
   });
@@ -20,7 +21,7 @@ describe('seeded random numbers', () => {
     expect(first(1).filter((number) => other.has(number)).length).toBeLessThan(3);
   });
 
-  test('a number between two integers is one of them or between', () => {
+  test('between() returns an integer within its inclusive bounds', () => {
     fc.assert(
       fc.property(uint32, fc.integer({ min: -1000, max: 1000 }), fc.nat(1000), (seed, min, width) => {
         const drawn = seededRandom(seed).between(min, min + width);
@@ -44,7 +45,7 @@ describe('seeded random numbers', () => {
     [2, 1],
     [0.5, 1],
     [0, Number.NaN],
-  ])('there is no integer to draw from %s to %s', (min, max) => {
+  ])('between() throws for the invalid range from %s to %s', (min, max) => {
     expect(() => seededRandom(1).between(min, max)).toThrow(RangeError);
   });
 });

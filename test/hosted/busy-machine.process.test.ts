@@ -16,7 +16,7 @@ import type { ProcessorTimes } from '../../src/hosted/machine-load.js';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-/** Of two processors, of which others take `share`; the rest is idle. */
+/** Simulates two processors. Other software uses `share` of their time, and the rest is idle. */
 function processors(share: number): () => ProcessorTimes {
   return () => {
     const totalMs = 2 * performance.now();
@@ -24,7 +24,7 @@ function processors(share: number): () => ProcessorTimes {
   };
 }
 
-/** What is said of a run in which nothing is done in the first two seconds, though it should last only one. */
+/** Returns the notes of a run whose program refuses all requests for 2 s, although the time limit is 1.1 s. */
 async function notesOf(share: number): Promise<readonly string[]> {
   const cluster = await hostPrograms(
     {
@@ -63,7 +63,7 @@ async function notesUntilFinished(cluster: HostedCluster): Promise<readonly stri
   return notes;
 }
 
-/** The same of programs of the course whose learners print nothing. */
+/** Returns the notes of a run of course programs whose learners print nothing. */
 async function courseNotesOf(share: number): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-busy-'));
   try {
@@ -95,7 +95,7 @@ async function courseNotesOf(share: number): Promise<readonly string[]> {
   }
 }
 
-test('a run in which nothing was done yet goes on where others keep the machine busy, and only there', async () => {
+test('a run without a result is extended only if other software keeps the machine busy', async () => {
   const further = expect.stringMatching(/this run has no result yet, perhaps .* busy: extending the run by 1.1 s/);
   expect(await notesOf(0.9)).toContainEqual(further);
   expect(await notesOf(0.1)).not.toContainEqual(further);

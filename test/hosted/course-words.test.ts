@@ -22,7 +22,7 @@ describe('each program gets its author’s file with other addresses and ports, 
     ['interface 127.0.0.1\n', 'interface 127.0.0.1\n'],
   ])('%j', (text, expected) => expect(confWithAddresses(text, place)).toBe(expected));
 
-  test('a role without a line is missed', () => {
+  test('missingRoles() lists the roles that have no line', () => {
     expect(missingRoles(defaultConf)).toEqual([]);
     expect(missingRoles('clients 239.0.0.1 5000\nlearner 239.0.0.1 1')).toEqual(['proposers', 'acceptors']);
   });
@@ -31,8 +31,12 @@ describe('each program gets its author’s file with other addresses and ports, 
 describe('the edition of 2025 gets the file that its harness writes', () => {
   const roles = { clients: { ip: '239.77.1.5', port: 1 }, learners: { ip: '239.77.1.5', port: 4 } };
   test.each([
-    ['as it does', null, { ...roles, n: '3' }],
-    ['with what its author has beside it', '{"clients": 1, "learners": 2, "wait": 0.1}', { ...roles, wait: 0.1 }],
+    ['by default', null, { ...roles, n: '3' }],
+    [
+      'with the additional fields of the author’s file',
+      '{"clients": 1, "learners": 2, "wait": 0.1}',
+      { ...roles, wait: 0.1 },
+    ],
   ])('%s', (_name, conf, expected) => {
     const written = JSON.parse(pythonConventions(conf).confTextFor(place, 3));
     expect(written).toMatchObject(expected);
@@ -52,7 +56,7 @@ test.each([
   [Buffer.from('PREPARE 1 2'), 'PREPARE 1 2', { type: 'PREPARE', otherFields: '1 2' }],
   [Buffer.from('12'), '12', { type: '', otherFields: '12' }],
   [Buffer.from([0x80, 0x04, 0x4b, 0x0a]), '\\x80\\x04K\\x0a', { type: 'bytes', otherFields: '\\x80\\x04K\\x0a' }],
-])('a datagram is read as its author meant it: %s', (bytes, text, parts) => {
+])('a datagram is split into its type and its other fields: %s', (bytes, text, parts) => {
   expect(datagramText(bytes)).toBe(text);
   expect(hostedMessageParts(text)).toEqual(parts);
 });
@@ -64,7 +68,7 @@ test.each([
   [' 12', 'with spaces around the value: print the value without spaces'],
   ['learned 12', expect.stringContaining('with extra text next to the value')],
   ['13', null],
-])('a learner that prints %j is told how to print', (line, advice) => {
+])('a learner that prints %j gets advice if the line is a misprinted value', (line, advice) => {
   expect(outputMistakeAdvice(line, (value) => value === '12')).toEqual(advice);
 });
 
@@ -77,7 +81,7 @@ describe('a folder is read before anything in it is started', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  test('a script that is a link to nothing is named', () => {
+  test('a script that is a dangling symlink is refused', () => {
     rmSync(path.join(folder, 'learner.sh'));
     symlinkSync('gone.sh', path.join(folder, 'learner.sh'));
     const reason = `${path.join(folder, 'learner.sh')}: this link leads to a file that does not exist`;
@@ -88,13 +92,13 @@ describe('a folder is read before anything in it is started', () => {
     ['#!/bin/sh\r\nexec node x\r\n', { ok: false, reason: expect.stringContaining('Windows line endings') }],
     ['exec node x\r\n', { ok: true, remarks: [expect.stringMatching(/^client\.sh has Windows line endings \(a/)] }],
     ['#!/bin/sh\nexec node x\n', { ok: true, remarks: [] }],
-  ])('line ends of Windows in %j are told', (text, expected) => {
+  ])('the script %j is checked for Windows line endings', (text, expected) => {
     writeFileSync(path.join(folder, 'client.sh'), text);
     expect(readCourseFolder(folder, null)).toMatchObject(expected);
   });
 });
 
-test('a program that wanted somebody to type is told that nobody does', () => {
+test('an EOFError gets the hint that a hosted program cannot ask for input', () => {
   expect(lastErrorText('EOFError: EOF when reading a line')).toMatch(
     /\(a hosted program cannot ask a user for input\)$/,
   );
@@ -102,7 +106,7 @@ test('a program that wanted somebody to type is told that nobody does', () => {
   expect(lastErrorText('')).toBe('');
 });
 
-test.each([1, 3, 7, 1_000])('session and relay understand each other in pieces of %d bytes', (length) => {
+test.each([1, 3, 7, 1_000])('frames between session and relay are parsed from chunks of %d bytes', (length) => {
   const heard: unknown[] = [];
   const stream = new PassThrough();
   readFrames(stream, { onMessage: (message) => heard.push(message), onDatagram: (datagram) => heard.push(datagram) });
@@ -113,6 +117,6 @@ test.each([1, 3, 7, 1_000])('session and relay understand each other in pieces o
   expect(heard).toEqual([{ type: 'opened' }, datagram, { type: 'opened' }]);
 });
 
-test('a long datagram is cut, and its length told', () => {
+test('a long datagram is truncated, and its length is shown', () => {
   expect(datagramText(Buffer.from('x'.repeat(1_500)))).toBe(`${'x'.repeat(1_000)}... (1500 bytes)`);
 });

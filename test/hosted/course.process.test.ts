@@ -11,7 +11,7 @@ import { run, start } from '../cli/program.js';
 const student = fileURLToPath(new URL('fixtures/course', import.meta.url));
 const ours = fileURLToPath(new URL('../../course', import.meta.url));
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** What others show, too, or what takes most of a minute. */
+/** Leaves cases to the long run if other tests cover them too, or if they take most of a minute. */
 const isForEachRun = ([name]: readonly [string, ...(readonly unknown[])]): boolean =>
   isLong || !['ours', 'words', 'deaf'].includes(name);
 const hasPython = spawnSync('python3', ['--version']).status === 0;
@@ -22,7 +22,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A student's folder that is wrong in this way. */
+/** Creates a student's folder with the mistake `way`. */
 function folderOf(way: string, name = way): string {
   const own = path.join(folder, name);
   cpSync(student, own, { recursive: true });
@@ -30,7 +30,7 @@ function folderOf(way: string, name = way): string {
   return own;
 }
 
-/** Whatever comes to an end does so by itself, however busy this machine is: the limit is for what hangs. */
+/** Hosts the programs. A run ends by itself even on a busy machine, so the long time limit only catches hangs. */
 const host = (programs: string, ...rest: string[]) => run(...wordsFor(programs), '--time-limit', '500', ...rest);
 const wordsFor = (programs: string): readonly string[] => [
   'host',
@@ -45,7 +45,7 @@ const wordsFor = (programs: string): readonly string[] => [
   '0.3',
 ];
 
-describe.concurrent('right programs hold', () => {
+describe.concurrent('correct programs pass', () => {
   const programs = [
     ['ours', ours, []],
     ['ours, whatever is lost', ours, ['--loss', '10%', '--latency', '5', '--latency-dist', 'uniform']],
@@ -59,7 +59,7 @@ describe.concurrent('right programs hold', () => {
     expect(code).toBe(0);
   });
 
-  test.runIf(hasPython)('in Python, by scripts without a first line, one of which may not be executed', async () => {
+  test.runIf(hasPython)('in Python, with scripts that have no #! line, one of them not executable', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-python', import.meta.url)));
     expect(stdout).toContain(
       'client.sh is not executable, but this run works anyway. To fix this, run: chmod +x client.sh',
@@ -68,20 +68,20 @@ describe.concurrent('right programs hold', () => {
     expect(code).toBe(0);
   });
 
-  test.runIf(hasPython)('of the edition without scripts, whose clients hear what learners are told', async () => {
+  test.runIf(hasPython)('in the edition without scripts, where clients receive the messages for learners', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-main', import.meta.url)));
     expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
     expect(code).toBe(0);
   });
 
-  test('ours learn nothing without a quorum', async () => {
+  test('our own programs learn nothing without a quorum', async () => {
     const { code, stdout } = await host(ours, '--acceptors', '1', '--time-limit', '3');
     expect(stdout).toContain('nothing was decided for 3 s, as expected');
     expect(code).toBe(0);
   });
 });
 
-describe.concurrent('wrong programs are told what they do', () => {
+describe.concurrent('the mistake of an incorrect program is reported', () => {
   const programs = [
     [
       'bytes',
@@ -106,7 +106,7 @@ describe.concurrent('wrong programs are told what they do', () => {
     expect(code).toBe(expected);
   });
 
-  test('output that is never flushed is told while the run goes on', async () => {
+  test('output that is never flushed is reported during the run', async () => {
     const program = start([...wordsFor(folderOf('hoards')), '--time-limit', '500']);
     await program.waitFor(/l\d received \d+ messages but has printed nothing yet: it may be waiting for a value/);
     program.kill('SIGINT');
@@ -114,7 +114,7 @@ describe.concurrent('wrong programs are told what they do', () => {
     await program.nothingLeft();
   });
 
-  test('a learner that prints late is no longer suspected', async () => {
+  test('the warning is withdrawn when a learner prints late', async () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
@@ -126,21 +126,21 @@ describe.concurrent('wrong programs are told what they do', () => {
   });
 });
 
-test('the relay asks for a shared port in the way that the system knows', () => {
+test('the relay uses the port sharing options that the platform supports', () => {
   expect(portSharingOptions('linux')).toEqual({ reuseAddr: true, reusePort: true });
   expect(portSharingOptions('darwin')).toEqual({ reuseAddr: true, reusePort: false });
 });
 
-describe.concurrent('nothing is left of programs that start others', () => {
+describe.concurrent('child processes of hosted programs are cleaned up', () => {
   test('when the run is over', async () => {
-    expect((await host(folderOf('leaves'))).code).toBe(0); // `run` looks for what is left.
+    expect((await host(folderOf('leaves'))).code).toBe(0); // `run` checks for leftover processes.
   });
 
   test.each(['SIGINT', 'SIGKILL'] as const)('after %s', async (signal) => {
     const words = ['--log-level', 'info', '--course', folderOf('leaves'), '--settle', '60'];
     const program = start(['host', '--headless', ...words]);
     await program.waitFor(/all programs are listening/);
-    // Seven programs, each with another, the relay and the guard.
+    // Seven programs with one child each, the relay and the guard.
     expect(program.left().length).toBeGreaterThanOrEqual(16);
     program.kill(signal);
     await program.exit;

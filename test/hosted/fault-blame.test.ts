@@ -1,3 +1,4 @@
+/** Whether the current faults can explain that a hosted program did not answer a request. */
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { mayFaultsBlockRequests } from '../../src/hosted/advice.js';
@@ -7,7 +8,7 @@ const [one, other] = [0, 1] as NodeId[] as [NodeId, NodeId];
 const well = { isUp: true, isPaused: false };
 
 test.each([
-  [false, 'all runs', [], [], [well]],
+  [false, 'there are no faults', [], [], [well]],
   [
     false,
     'all messages are late, and some are lost',
@@ -16,11 +17,11 @@ test.each([
     [well],
   ],
   [true, 'a node is cut off', [{ to: one, lossRatio: 1 }], [], [well]],
-  [true, 'messages wait for a hand', [{ isHeld: true }], [], [well]],
-  [true, 'the network is parted', [], [[one], [other]], [well]],
+  [true, 'messages are held back', [{ isHeld: true }], [], [well]],
+  [true, 'the network is partitioned', [], [[one], [other]], [well]],
   [true, 'a program is paused', [], [], [well, { ...well, isPaused: true }]],
-  [true, 'a program is gone', [], [], [{ ...well, isUp: false }, well]],
-])('%s where %s', (expected, _name, rules, groups, programs) => {
+  [true, 'a program is down', [], [], [{ ...well, isUp: false }, well]],
+])('mayFaultsBlockRequests() is %s if %s', (expected, _name, rules, groups, programs) => {
   expect(mayFaultsBlockRequests({ rules: rules.map((rule) => ({ ...noFault, ...rule })), groups }, programs)).toBe(
     expected,
   );

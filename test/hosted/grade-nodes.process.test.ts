@@ -12,7 +12,7 @@ import { run } from '../cli/program.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-grade-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A submission with a node in POSIX shell; `echo.sh` of the tests, or what stands in its place. */
+/** Creates a submission whose node.sh is a copy of fixtures/echo.sh with this file mode. */
 function submit(name: string, mode: number): string {
   const place = path.join(folder, name);
   mkdirSync(place);
@@ -21,7 +21,7 @@ function submit(name: string, mode: number): string {
   return place;
 }
 
-test('the program of each folder is started for each node, and told apart from one that cannot be', async () => {
+test('the program in each folder is graded, and one that cannot start is reported', async () => {
   const [ann, ben, cem] = [submit('ann', 0o755), submit('ben', 0o644), submit('cem', 0o755)];
   writeFileSync(path.join(cem, 'node.sh'), '#!/bin/sh\r\n');
   expect(programPaths('node.sh', [ann, ben])).toEqual([`${ann}/node.sh`, `${ben}/node.sh`]);
@@ -30,7 +30,7 @@ test('the program of each folder is started for each node, and told apart from o
   const words = ['-w', 'echo', '--bin', 'node.sh', '--node-count', '2', '--only', 'calm', '--csv', csv];
   const { code, stdout, stderr } = await run('grade', ann, ben, cem, ...words);
   expect(stdout).toMatch(/^ann +ok +1 of 1$/m);
-  // Archives lose that right.
+  // Ben passes without the execute permission, since archives often lose it.
   expect(stdout).toMatch(/^ben +ok +1 of 1$/m);
   expect(stdout).toMatch(/also: node\.sh is not executable, but this run works anyway. To fix this, run: chmod \+x /);
   expect(stdout).toMatch(/^cem +- +0 of 1$/m);
@@ -55,11 +55,11 @@ test('transactions are judged by the consistency model that the exercise asks fo
 });
 
 test.each([
-  ['what tells them apart', ['x/ann/node.py', 'x/ben/node.py'], ['ann', 'ben']],
+  ['the part of the path that differs', ['x/ann/node.py', 'x/ben/node.py'], ['ann', 'ben']],
   ['their last part', ['x/ann', './ben/'], ['ann', 'ben']],
-  ['one alone by its own', ['x/node.py'], ['node.py']],
+  ['the file name if there is only one', ['x/node.py'], ['node.py']],
   [
-    'all where that is the same',
+    'the whole path if that part is ambiguous',
     ['x/ann/node.py', 'y/ann/node.py', 'z/ben/node.py'],
     ['x/ann/node.py', 'y/ann/node.py', 'ben'],
   ],
@@ -67,7 +67,7 @@ test.each([
   expect(submissionNames(submissions)).toEqual(names);
 });
 
-test('recordings of two never have one name', () => {
+test('recordings of two submissions never get the same file name', () => {
   expect(uniqueFileNames(['Ö. Müller', 'Ä. Möller', 'a b', 'a&b'])).toEqual(['Ö.-Müller', 'Ä.-Möller', 'a-b', 'a-b-']);
 });
 
@@ -76,7 +76,7 @@ test.each([
   ['#!/nowhere/python3 -u\n', /its #! line names \/nowhere\/python3, which does not exist/],
   ['#! /bin/sh -e\n', null],
   ['print("hi")\n', null],
-])('a first line is looked at before a program is started: %j', (text, problem) => {
+])('the #! line is checked before a program is started: %j', (text, problem) => {
   const file = path.join(folder, 'script');
   writeFileSync(file, text);
   expect(firstLineProblem(file)).toEqual(problem === null ? null : expect.stringMatching(problem));

@@ -28,7 +28,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Folders by what is wrong with them. */
+/** Creates one submission folder for each mistake. */
 function submissions(...ways: string[]): string[] {
   return ways.map((way) => {
     const own = path.join(folder, way);
@@ -38,7 +38,7 @@ function submissions(...ways: string[]): string[] {
   });
 }
 
-test.concurrent('each is told what is wrong with it, in a table, in CSV and in JUnit, with its recording', async () => {
+test.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a recording', async () => {
   const [csv, junit, recordings] = ['grades.csv', 'grades.xml', 'kept'].map((name) => path.join(folder, name));
   const words = ['--only', 'run,1-acceptor', '--csv', `${csv}`, '--junit', `${junit}`, '--recordings', `${recordings}`];
   const { code, stdout } = await run('grade', ...submissions('bytes', 'ends', 'leaves'), 'package.json', ...words);
@@ -60,7 +60,7 @@ test.concurrent('each is told what is wrong with it, in a table, in CSV and in J
   expect(checked.stdout).toMatch(/VIOLATED +needs-quorum/);
 });
 
-describe.concurrent('ours pass', () => {
+describe.concurrent('our own programs pass', () => {
   test(isLong ? 'every test' : 'the hardest tests', async () => {
     const { code, stdout } = await run('grade', ours, ...(isLong ? [] : ['--only', 'catch-up,own-loss,leader-dies']));
     expect(stdout).toContain('1 of 1 submission passed every test');

@@ -1,3 +1,4 @@
+/** `paxos-tui host` with programs that misbehave, and our own replicas as hosted programs. */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +19,7 @@ for line in sys.stdin:
     print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': answer}))
 `;
 
-/** Hosts a program of the fixtures for a moment; `rest` are options, and after -- its own words. */
+/** Hosts a program from fixtures/ for two seconds. `rest` has options, and after -- the program's own arguments. */
 const host = (name: string, workload: string, ...rest: string[]) =>
   run(
     'host',
@@ -36,10 +37,10 @@ const host = (name: string, workload: string, ...rest: string[]) =>
     ...rest,
   );
 
-describe.concurrent('wrong programs are told what they did', () => {
+describe.concurrent('the mistake of an incorrect program is reported', () => {
   test.each([
     [
-      'an echo that says something else',
+      'an echo with a wrong payload',
       'misfit.mjs',
       'echo',
       ['--', 'echoes-wrong'],
@@ -74,13 +75,13 @@ test.concurrent('a refused topology and an ignored option are named once', async
   expect(stderr).toContain('--key-count is ignored: it applies only to -w kafka or txn-*');
 });
 
-test.concurrent('where nothing is asked nothing fails', async () => {
+test.concurrent('a run without requests passes', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--rate', '0');
   expect(stdout).toContain('the expectation held: no request was sent');
   expect(code).toBe(0);
 });
 
-test.concurrent('a report for other programs tells why nothing was proven', async () => {
+test.concurrent('the JUnit report gives the reason for an error or a failure', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-junit-'));
   const file = path.join(folder, 'report.xml');
   try {
@@ -95,7 +96,7 @@ test.concurrent('a report for other programs tells why nothing was proven', asyn
   }
 });
 
-test.concurrent('a line that a kill cut off accuses nobody', async () => {
+test.concurrent('a line that was cut off by a kill is not a violation', async () => {
   const faults = ['--nemesis', 'kill', '--nemesis-interval', '0.3', '--node-count', '1'];
   const { code, stdout } = await host('misfit.mjs', 'echo', ...faults, '--', 'stammers');
   expect(stdout).toContain('safety holds: no property was violated');
@@ -109,7 +110,7 @@ test.concurrent('clients wait until a program that was started again has answere
   expect(code).toBe(0);
 });
 
-test.concurrent('a program that ends by itself has not done its work', async () => {
+test.concurrent('a program that crashes by itself fails the expectation', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--node-count', '1', '--', 'breaks-down');
   expect(stdout).toMatch(/does not hold: n0 ended by itself: exit 1: RangeError: no such slot; 3 of \d+ requests/);
   expect(code).toBe(3);
@@ -123,7 +124,7 @@ test.concurrent('a program that needs a while after a kill is waited for', async
   expect(code).toBe(0);
 });
 
-test.concurrent('a program that is one request behind is told why that may be', async () => {
+test.concurrent('a program that answers one request late gets a hint about the cause', async () => {
   const words = ['--bin', fixture('misfit.mjs'), '-w', 'echo', '--node-count', '1', '--', 'is-behind'];
   const program = start(['host', '--headless', ...words]);
   await program.waitFor(/n0 answers each request only when the next one arrives\. Perhaps .* waits for new input/);
@@ -133,7 +134,7 @@ test.concurrent('a program that is one request behind is told why that may be', 
 });
 
 test.runIf(hasPython)(
-  'what would hide that output is not flushed is not handed on, unless somebody asks',
+  'PYTHONUNBUFFERED is not inherited, since it hides missing flushes, but can be set explicitly',
   { concurrent: true },
   async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-hoards-'));
@@ -161,7 +162,7 @@ test.runIf(hasPython)(
   },
 );
 
-describe.concurrent('programs that do not take part', () => {
+describe.concurrent('misbehaving programs are reported', () => {
   test.each([
     [
       'ends-in-colour',
@@ -193,7 +194,7 @@ describe.concurrent('programs that do not take part', () => {
   });
 });
 
-test.concurrent('our own replicas, as any harness may have them, hold under every fault', async () => {
+test.concurrent('our own replicas stay safe as hosted programs under every kind of fault', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-node-'));
   const script = path.join(folder, 'node');
   try {
@@ -208,7 +209,7 @@ test.concurrent('our own replicas, as any harness may have them, hold under ever
   }
 });
 
-test.concurrent('a disk that outlives the run is warned of', async () => {
+test.concurrent('a disk path that outlives the run causes a warning', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-node-'));
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
@@ -221,7 +222,7 @@ test.concurrent('a disk that outlives the run is warned of', async () => {
   }
 });
 
-test.concurrent('a node of ours takes any JSON for keys and values, and says what it does not know', async () => {
+test.concurrent('our node accepts any JSON as key or value, and refuses unknown requests', async () => {
   const node = spawn(process.execPath, [mainPath, 'node'], { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: node.stdout })[Symbol.asyncIterator]();
   let id = 0;
@@ -245,22 +246,22 @@ test.concurrent('a node of ours takes any JSON for keys and values, and says wha
   expect(await new Promise((resolve) => node.once('exit', resolve))).toBe(0);
 });
 
-test.concurrent('a program that is not there is named', async () => {
+test.concurrent('a missing program is reported by name', async () => {
   const { code, stderr } = await run('host', '--headless', '--bin', 'no-such-program');
   expect(stderr).toContain('no-such-program cannot be started: there is no such program');
   expect(code).toBe(2);
 });
 
-describe.concurrent('nothing is left of programs that start others', () => {
+describe.concurrent('child processes of hosted programs are cleaned up', () => {
   test('when the run is over', async () => {
-    expect((await host('misfit.mjs', 'echo', '--', 'forks')).code).toBe(0); // `run` looks for what is left.
+    expect((await host('misfit.mjs', 'echo', '--', 'forks')).code).toBe(0); // `run` checks for leftovers.
   });
 
   test.each(['SIGINT', 'SIGKILL'] as const)('after %s', async (signal) => {
     const words = ['--log-level', 'info', '--bin', fixture('misfit.mjs'), '-w', 'echo', '--', 'forks'];
     const program = start(['host', '--headless', ...words]);
     await program.waitFor(/starting the clients/);
-    // Five programs, each with two others, and the guard.
+    // paxos-tui itself, five programs with two children each, and the guard.
     expect(program.left().length).toBeGreaterThanOrEqual(17);
     program.kill(signal);
     await program.exit;

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { MachineLoad } from '../../src/hosted/machine-load.js';
 
-/** Seconds in which others kept so many processors busy, and we so many. */
+/** Simulates one second for each argument. `others` and `ours` are the numbers of processors that each side uses. */
 function loadOf(...seconds: { readonly others: number; readonly ours: number }[]) {
   let [nowMs, totalMs, idleMs, ownProcessesMs] = [0, 0, 0, 0];
   const load = new MachineLoad(
@@ -23,21 +23,21 @@ function loadOf(...seconds: { readonly others: number; readonly ours: number }[]
 }
 
 test.each([
-  ['nobody else works', [{ others: 0, ours: 1 }], 1_000, 0, null],
-  ['programs that poll take all themselves', [{ others: 0, ours: 4 }], 1_000, 0, 'ours'],
-  ['others work, and leave enough', [{ others: 2, ours: 0 }], 1_000, 0, null],
-  ['others take some of what programs could use', [{ others: 1, ours: 3 }], 750, 0, 'ours'],
-  ['others take all of it: nobody waits longer than this', [{ others: 4, ours: 0 }], 500, 1_000, 'theirs'],
+  ['the clock runs at full speed if no other software runs', [{ others: 0, ours: 1 }], 1_000, 0, null],
+  ['the clock runs at full speed if hosted programs use all processors', [{ others: 0, ours: 4 }], 1_000, 0, 'ours'],
+  ['the clock runs at full speed if other software leaves enough idle time', [{ others: 2, ours: 0 }], 1_000, 0, null],
+  ['the clock slows down if other software takes needed time', [{ others: 1, ours: 3 }], 750, 0, 'ours'],
+  ['the clock never runs below half speed', [{ others: 4, ours: 0 }], 500, 1_000, 'theirs'],
 ])('%s', (_name, [second], programMs, busyMs, shortage) => {
   const still = second as { readonly others: number; readonly ours: number };
-  // What is known of a second is known at its end, and holds for the next.
+  // The load of a second is measured at its end, and sets the clock speed for the next second.
   const [one, two] = [loadOf(still), loadOf(still, still)];
   expect(two.programMs - one.programMs).toBe(programMs);
   expect(two.busyMs).toBe(2 * busyMs);
   expect(two.shortage).toBe(shortage);
 });
 
-test('where the system does not tell, time is the same for all', () => {
+test('the clock runs at full speed if the system reports no processor times', () => {
   let nowMs = 0;
   const load = new MachineLoad(
     () => null,

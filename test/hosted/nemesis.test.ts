@@ -1,3 +1,4 @@
+/** The nemesis, which alternates between injecting a fault into hosted programs and healing it. */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { createNemesis, type NemesisName } from '../../src/hosted/nemesis.js';
@@ -8,7 +9,7 @@ const nodes = [0, 1, 2, 3, 4].map(nodeId);
 test.each<[NemesisName, string, string]>([
   ['kill', 'kill', 'restart'],
   ['pause', 'pause', 'resume'],
-])('after each %s come the same nodes again, and some are always left alone', (name, fault, mending) => {
+])('each %s is undone on the same nodes, and never hits all nodes', (name, fault, mending) => {
   const nemesis = createNemesis([name], nodes, seededRandom(1));
   const sizes = new Set<number>();
   for (let round = 0; round < 100; round++) {
@@ -22,7 +23,7 @@ test.each<[NemesisName, string, string]>([
   expect([...sizes].sort()).toEqual([1, 2, 3, 4]);
 });
 
-test('a partition has every node on one of two sides, and is healed next or on request, once', () => {
+test('a partition splits all nodes into two groups, and the next step or heal() ends it once', () => {
   const nemesis = createNemesis(['partition'], nodes, seededRandom(1));
   for (let round = 0; round < 50; round++) {
     const [request] = nemesis.nextFault();
@@ -35,7 +36,7 @@ test('a partition has every node on one of two sides, and is healed next or on r
   }
 });
 
-test('a single node is killed, and never cut off from itself', () => {
+test('a single node can be killed, but not partitioned', () => {
   const [only] = nodes;
   expect(createNemesis(['kill'], nodes.slice(0, 1), seededRandom(1)).nextFault()).toEqual([
     { type: 'kill', node: only },

@@ -1,10 +1,11 @@
+/** Fault rules in the network between hosted programs and their clients. */
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { HostedNetwork } from '../../src/hosted/network.js';
 import type { NetworkParticipant } from '../../src/hosted/trace-reports.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 
-test('a rule is for messages that programs call by that name, and for no others', () => {
+test('a rule for a message type applies only to messages of exactly that type', () => {
   const seat = (node: number): NetworkParticipant => ({
     node: nodeId(node),
     name: `n${node + 1}`,
@@ -35,7 +36,7 @@ test('a rule is for messages that programs call by that name, and for no others'
   expect(arrived).toEqual(['append', 'votes']);
 });
 
-/** Between nodes 0 and 1, and client 2. Answers who got a message, in turn. */
+/** Creates a network of nodes 0 and 1 and client 2. `arrived` lists the receivers in the order of delivery. */
 function networkWith(rules: readonly object[]) {
   const seats = [0, 1, 2].map((node) => ({ node: nodeId(node), name: `n${node}`, incarnation: 1, sequence: 0 }));
   const arrived: number[] = [];
@@ -60,7 +61,7 @@ function networkWith(rules: readonly object[]) {
   };
 }
 
-test('clients lose nothing, either way, unless a fault names one of the two', () => {
+test('messages to and from clients are lost only if a rule names the sender or receiver', () => {
   const everywhere = networkWith([{ lossRatio: 1 }]);
   const links = [
     [0, 1],
@@ -74,7 +75,7 @@ test('clients lose nothing, either way, unless a fault names one of the two', ()
   expect(named.arrived).toEqual([1, 0]);
 });
 
-test('what is held for a program can be released, but not once the program has ended', () => {
+test('a held message can be released, but not after its receiver has exited', () => {
   const { network, arrived, send } = networkWith([{ isHeld: true }]);
   const [first, second] = [send(0, 1), send(0, 1)];
   expect(arrived).toEqual([]);

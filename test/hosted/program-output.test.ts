@@ -1,3 +1,4 @@
+/** Finds the last error message in a hosted program's stderr, skipping stack traces. */
 import { expect, test } from 'vitest';
 import { createProgramOutput } from '../../src/hosted/program-output.js';
 
@@ -5,7 +6,7 @@ const many = (line: (at: number) => string): readonly string[] => Array.from({ l
 
 test.each([
   [
-    'an exception of its own in Ruby',
+    'a custom exception in Ruby',
     ["custom.rb:3:in 'handle': n2 knows no neighbours yet (NoTopology)", "\tfrom custom.rb:4:in '<main>'"],
     "custom.rb:3:in 'handle': n2 knows no neighbours yet (NoTopology)",
   ],
@@ -47,8 +48,8 @@ test.each([
     ],
     'panic: n2 knows no neighbours yet',
   ],
-  ['words without a trace', ['I begin', 'I have no configuration'], 'I have no configuration'],
-])('last words are no stack frame: %s', (_name, lines, words) => {
+  ['plain lines without a stack trace', ['I begin', 'I have no configuration'], 'I have no configuration'],
+])('lastErrorLine() returns the message, not a stack frame: %s', (_name, lines, words) => {
   const inOneGo = createProgramOutput({ print: () => {}, schedule: () => {} });
   inOneGo.addLines(lines);
   expect(inOneGo.lastErrorLine()).toBe(words);

@@ -1,3 +1,4 @@
+/** The services that hosted programs can use: seq-kv, lin-kv, lww-kv and lin-tso. */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { createService } from '../../src/hosted/services.js';
@@ -10,7 +11,7 @@ test('seq-kv shows no reader an older state than before, however many writes a k
       write('often', value);
       if (value === 30) write('once', value);
     }
-    // 100 writes are more than are kept, so whatever is read of them is newer than the other key's only write.
+    // The service keeps fewer than 100 writes, so any value read is newer than the only write of the other key.
     expect(ask({ type: 'read', key: 'often' }, 'reader').value).toBeGreaterThan(30);
     expect(ask({ type: 'read', key: 'once' }, 'reader')).toEqual({ type: 'read_ok', value: 30 });
   }
@@ -24,7 +25,7 @@ test('seq-kv may show an old value, and then never an older one', () => {
   expect(read).toEqual([...read].sort((one, other) => one - other));
 });
 
-test('lin-kv compares before it changes, and makes a key only where it may', () => {
+test('lin-kv implements compare-and-set, and creates a key only with create_if_not_exists', () => {
   const ask = createService('lin-kv', seededRandom(1));
   const cas = (from: unknown, to: unknown, more = {}) => ask({ type: 'cas', key: 'a', from, to, ...more }, 'n0');
   expect(cas(1, 2)).toMatchObject({ type: 'error', code: 20 });
@@ -36,7 +37,7 @@ test('lin-kv compares before it changes, and makes a key only where it may', () 
   expect(ask({ type: 'ts' }, 'n1')).toMatchObject({ type: 'error', code: 10 });
 });
 
-test('lww-kv keeps the latest write of a key in the end, whichever copy it went to', () => {
+test('lww-kv converges to the latest write of a key, whichever copy received it', () => {
   const isSettled = (seed: number): boolean => {
     const ask = createService('lww-kv', seededRandom(seed));
     for (let value = 0; value < 20; value++) ask({ type: 'write', key: 'a', value }, 'n0');

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { waitForStart } from '../../src/hosted/hosted-run.js';
 
-/** Answers how many seconds were waited in all, and what came of it. */
+/** Waits for a simulated program. Returns the result, the seconds waited, and the number of `onSlow` calls. */
 async function start(program: { answersAfterS?: number; ticksASecond: number | null }, isMachineFull = true) {
   const { answersAfterS = Number.POSITIVE_INFINITY, ticksASecond } = program;
   let seconds = 0;
@@ -19,15 +19,15 @@ async function start(program: { answersAfterS?: number; ticksASecond: number | n
   return { answer, seconds, told: onSlow.mock.calls.length };
 }
 
-test('a program that still starts on a busy machine is waited for, and people are told once', async () => {
+test('a program that is still starting on a busy machine is waited for, with one notice', async () => {
   expect(await start({ answersAfterS: 30, ticksASecond: 80 })).toEqual({ answer: 'init_ok', seconds: 30, told: 1 });
 });
 
 test.each([
-  ['waits for input in silence', { ticksASecond: 1 }, true, 11],
-  ['runs where nobody tells whether it works', { ticksASecond: null }, true, 11],
-  ['had all the time that it wanted', { ticksASecond: 100 }, false, 10],
+  ['is idle', { ticksASecond: 1 }, true, 11],
+  ['has unknown processor time', { ticksASecond: null }, true, 11],
+  ['is slow although the machine has idle time', { ticksASecond: 100 }, false, 10],
   ['works for ever', { ticksASecond: 100 }, true, 70],
-])('a program that %s is late', async (_what, program, isMachineFull, seconds) => {
+])('a program that %s times out', async (_what, program, isMachineFull, seconds) => {
   expect(await start(program, isMachineFull)).toMatchObject({ answer: 'late', seconds });
 });

@@ -4,7 +4,7 @@ import { TrafficMonitor } from '../../src/hosted/advice.js';
 
 type Second = { readonly requests: number; readonly [node: string]: number };
 
-/** `seconds`: how many messages each node sends in each, and how much clients ask. */
+/** Each entry of `seconds` has the number of client requests and of each node's messages in one second. */
 function toldIn(nodes: number, seconds: readonly Second[], type: (index: number) => unknown = () => 'hello') {
   const traffic = new TrafficMonitor(nodes);
   const told = seconds.map(({ requests, ...sent }) => {
@@ -17,24 +17,24 @@ function toldIn(nodes: number, seconds: readonly Second[], type: (index: number)
   return { told, words: traffic.trafficText() };
 }
 
-test('a node that sends in a loop is named, and told of once', () => {
+test('a node that sends in a loop is named in a single warning', () => {
   const second = { requests: 20, n1: 40, n2: 9_000 };
   const text = 'n2 sends 9,000 messages a second, nearly all "hello", while clients send 20 requests';
   expect(toldIn(3, [second, second]).told).toEqual([`${text}: does the program send in a loop without pausing?`, null]);
 });
 
 test.each([
-  ['a leader that tells four others of each request', 5, { requests: 1_000, n1: 12_000, n2: 3_000 }],
-  ['beats every five milliseconds', 5, { requests: 0, n1: 800, n2: 800 }],
-])('%s is none', (_name, nodes, second) => {
+  ['a leader that sends each request to four others', 5, { requests: 1_000, n1: 12_000, n2: 3_000 }],
+  ['a heartbeat every five milliseconds', 5, { requests: 0, n1: 800, n2: 800 }],
+])('%s causes no warning', (_name, nodes, second) => {
   expect(toldIn(nodes, [second]).told).toEqual([null]);
 });
 
-test('what all say is told with the type that most of it has', () => {
+test('the traffic summary names the most common message type', () => {
   const second = { requests: 100, n1: 300, n2: 300 };
   expect(toldIn(25, [second], (index) => (index % 4 === 0 ? 'ok' : 'gossip')).words).toBe(
     '600 messages a second, mostly "gossip", while clients send 100 requests',
   );
-  // Types that differ each time are none that could be told, nor kept.
+  // No type is named if every message has a different one.
   expect(toldIn(25, [second], (index) => index).words).toBe('600 messages a second, while clients send 100 requests');
 });

@@ -20,7 +20,7 @@ const hasPython = (process.env.PATH ?? '').split(path.delimiter).some((folder) =
   }
 });
 
-/** `words`: its workload and options, and after -- its own words. */
+/** `words` has the workload and options, and after -- the program's own arguments. */
 function host(program: string, seed: number, words: string, seconds = 2) {
   const bin = fileURLToPath(new URL(`fixtures/${program}`, import.meta.url));
   const usual = ['--rate', '60', '--time-limit', `${seconds}`, '--nemesis-interval', '0.5', '--seed', String(seed)];
@@ -29,7 +29,7 @@ function host(program: string, seed: number, words: string, seconds = 2) {
 
 const canRun = ([program]: readonly string[]): boolean => hasPython || !program?.endsWith('.py');
 
-describe.concurrent('right programs hold, whatever happens to them', () => {
+describe.concurrent('correct programs pass under faults', () => {
   const programs = [
     ['gossip.mjs', '-w broadcast --loss 20% --nemesis partition'],
     ['kv.mjs', '-w lin-kv --concurrency 3n --nemesis partition,kill,pause'],
@@ -50,7 +50,7 @@ describe.concurrent('right programs hold, whatever happens to them', () => {
     ['transactions.mjs', '-w txn-list-append --concurrency 4n --consistency-models snapshot-isolation -- snapshots'],
   ] as const;
   test.each([...programs, ...(isLong ? more : [])].filter(canRun))('%s %s', async (program, words) => {
-    // A run in which a slow machine let nothing be answered proves nothing: the next seed takes its place.
+    // A run proves nothing if the machine was so slow that no request was answered. The next seed replaces it.
     for (let [seed, proven] = [1, 0]; proven < seeds; seed++) {
       const { code, stdout, stderr } = await host(program, seed, words);
       expect(`seed ${seed}\n${stdout}${stderr}`).toContain('safety holds: no property was violated');
@@ -60,7 +60,7 @@ describe.concurrent('right programs hold, whatever happens to them', () => {
   });
 });
 
-describe.concurrent('wrong programs are caught, and told what they did', () => {
+describe.concurrent('incorrect programs are caught, and the violation is explained', () => {
   const programs = [
     [
       'unique-ids.py',
@@ -136,13 +136,14 @@ describe.concurrent('wrong programs are caught, and told what they did', () => {
     ['transactions.mjs', '-w txn-rw-register --node-count 2 -- late', /strict-serializable: .* was answered before T/],
     ['decree.mjs', '-w consensus --node-count 3 --nemesis kill -- forgetful', /agreement: n\d decided \d+, /],
   ] as const;
-  // After seeds 1 and 2 a killed register is empty, and the run waits for a minute until it knows a key.
+  // With seeds 1 and 2, a killed register is empty, and the run waits a minute for it to return a key.
   const first = 3;
   const few = 10;
   test.each([...programs, ...(isLong ? more : [])].filter(([program]) => canRun([program])))(
     '%s %s',
     async (program, words, sentence) => {
-      // On a busy machine a seed may show nothing, or another consequence of the same fault first. Each has longer.
+      // On a busy machine a seed may show no violation, or another effect of the same bug first. So each further seed
+      // gets a longer time limit.
       let told = '';
       for (let seed = first; seed < first + few && !sentence.test(told); seed++) {
         const { code, stdout } = await host(program, seed, words, 2 + 2 * (seed - first));

@@ -6,7 +6,7 @@ import { createWorkload } from '../../src/hosted/workloads.js';
 import type { MessageBody } from '../../src/paxos/hosted.js';
 
 describe('lin-kv', () => {
-  /** Each request is done at once, as by a single map. */
+  /** Generates `count` requests, and answers each one immediately from a single map. */
   function asked(count: number): readonly MessageBody[] {
     const workload = createWorkload('lin-kv', seededRandom(7));
     const values = new Map<unknown, unknown>();
@@ -25,7 +25,7 @@ describe('lin-kv', () => {
   }
   const requests = asked(5_000);
 
-  test('writes no value twice, so that a read value says whose it was', () => {
+  test('writes no value twice, so that each read value identifies its write', () => {
     const written = requests.flatMap(({ type, value, to }) => (type === 'read' ? [] : [type === 'write' ? value : to]));
     expect(new Set(written).size).toBe(written.length);
   });
@@ -36,7 +36,7 @@ describe('lin-kv', () => {
     expect(comparisons.every(({ isFulfilled }) => isFulfilled)).toBe(true);
   });
 
-  test('leaves a key after some sixty operations, and reads old ones now and then', () => {
+  test('changes a key at most sixty times, and occasionally reads old keys', () => {
     const changes = new Map<unknown, number>();
     for (const { type, key } of requests) if (type !== 'read') changes.set(key, (changes.get(key) ?? 0) + 1);
     expect(changes.size).toBeGreaterThan(60);
@@ -68,7 +68,7 @@ test.each([
   expect(workload.finalRead).toEqual({ type: 'read' });
 });
 
-test('only a counter that may go down is asked to', () => {
+test('only pn-counter gets negative deltas', () => {
   const deltas = (name: 'g-counter' | 'pn-counter'): readonly number[] => {
     const workload = createWorkload(name, seededRandom(7));
     return Array.from({ length: 500 }, () => workload.nextRequest()).flatMap(({ delta }) => (delta ?? []) as number);

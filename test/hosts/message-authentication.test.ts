@@ -5,7 +5,7 @@ import { createMessageAuthentication, headerBytes } from '../../src/hosts/messag
 
 const key = randomBytes(32);
 
-test('whoever has the key reads what was sealed, and one changed bit anywhere makes it void', () => {
+test('a datagram verifies once with the right key, and fails if any bit is changed or cut off', () => {
   const [ours, theirs] = [createMessageAuthentication(key), createMessageAuthentication(key)];
   const payload = Buffer.from('accept');
   const datagram = Buffer.concat(
@@ -31,7 +31,7 @@ test('whoever has the key reads what was sealed, and one changed bit anywhere ma
   expect(createMessageAuthentication(randomBytes(32)).verify(datagram)).toBe('other key');
 });
 
-test('the same words are never sealed alike, neither by one start nor by the next', () => {
+test('the same payload never gets the same tag, within one start or across starts', () => {
   const said = { recipientIncarnationId: randomBytes(16), partIndex: 0, partCount: 1, payload: Buffer.from('accept') };
   const [start, next] = [createMessageAuthentication(key), createMessageAuthentication(key)];
   const sealed = [start, start, next, next].map((messageAuthentication) =>
@@ -48,7 +48,7 @@ test('the same words are never sealed alike, neither by one start nor by the nex
   expect(sealed.every((bytes) => bytes.length === headerBytes + said.payload.length)).toBe(true);
 });
 
-test('datagrams that overtake one another are taken once each, whoever else was written to meanwhile', () => {
+test('reordered datagrams are each accepted exactly once', () => {
   const [ours, theirs] = [createMessageAuthentication(key), createMessageAuthentication(key)];
   const said = { recipientIncarnationId: theirs.incarnationId, partIndex: 0, partCount: 1, payload: Buffer.alloc(0) };
   const sealed = Array.from({ length: 2_000 }, () => Buffer.concat(ours.authenticate(said)));
@@ -56,13 +56,13 @@ test('datagrams that overtake one another are taken once each, whoever else was 
   const isTaken = (bytes: Buffer | undefined): boolean => typeof theirs.verify(bytes ?? Buffer.alloc(0)) === 'object';
   for (const [index, bytes] of sealed.entries()) {
     if (index % 3 !== 0) expect(isTaken(bytes)).toBe(true);
-    // Each third one comes a hundred datagrams late.
+    // Every third datagram arrives 300 sequence numbers late.
     if (index % 3 === 0 && index >= 300) expect(isTaken(late[(index - 300) / 3])).toBe(true);
   }
   expect(sealed.slice(0, 1_600).some(isTaken)).toBe(false);
 });
 
-test('a datagram that an earlier release sealed is read', () => {
+test('a datagram from an earlier release still verifies', () => {
   const fixedKey = Uint8Array.from({ length: 32 }, (_, index) => index);
   const datagram = Buffer.from(
     '505303e4b001c65c2744daa3b0154c59606a74be7abc0a85601a9c14f3780675607774' +

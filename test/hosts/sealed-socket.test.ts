@@ -18,7 +18,7 @@ afterEach(() => {
 
 type Side = { socket: SealedSocket; next(): Promise<ReceivedDatagram>; heard: ReceivedDatagram[] };
 
-/** `relay` stands for the other side: what it keeps is what was on the wire. */
+/** Opens one end of a link. The peer's port may be that of a relay, which records all datagrams on the wire. */
 async function side(ownIndex: 0 | 1, ports: readonly [number, number], sealedWith: Buffer = key): Promise<Side> {
   const heard: ReceivedDatagram[] = [];
   const waiting: ((arrival: ReceivedDatagram) => void)[] = [];
@@ -58,7 +58,7 @@ async function relayTo(
 
 const freePort = async (): Promise<number> => (await findFreePorts(1))[0] ?? 0;
 
-test('a long datagram arrives whole, in frames that fit a cable, and a later start takes nothing of them', async () => {
+test('a long datagram is split to fit the MTU, and replays are refused, also after a restart', async () => {
   const ports = [await freePort(), await freePort()] as const;
   const relay = await relayTo(ports);
   const one = await side(0, [ports[0], relay.port]);
@@ -88,7 +88,7 @@ test('a long datagram arrives whole, in frames that fit a cable, and a later sta
   for (const { bytes } of recorded) relay.socket.send(bytes, ports[1], '127.0.0.1');
   for (const _ of recorded) expect(await later.next()).toMatchObject({ refusal: 'earlier start' });
   one.socket.send(Buffer.from('again'), 1);
-  // The first word may still be for the earlier start, if its greeting is not here yet.
+  // The first datagram may still address the earlier start, if the new start id has not arrived yet.
   let told = await later.next();
   while (told.refusal !== undefined) {
     one.socket.send(Buffer.from('again'), 1);
@@ -97,7 +97,7 @@ test('a long datagram arrives whole, in frames that fit a cable, and a later sta
   expect(Buffer.from(told.bytes).toString()).toBe('again');
 });
 
-test('another key, no key and a changed byte are refused before anything is read, and both sides see it', async () => {
+test('datagrams with a wrong key, no tag or a changed byte are refused; both sides report it', async () => {
   const ports = [await freePort(), await freePort()] as const;
   const relay = await relayTo(ports);
   const one = await side(0, [ports[0], relay.port]);
@@ -111,7 +111,7 @@ test('another key, no key and a changed byte are refused before anything is read
   expect(Buffer.from((await one.next()).bytes).toString()).toBe('hello');
   const [question] = relay.wire;
   const changed = Buffer.from(question?.bytes ?? []);
-  // A byte of the seal, which is random.
+  // Changes a byte of the authentication tag. The tag is random, so the byte is inverted.
   changed[3] = 255 - (changed[3] ?? 0);
   for (const bytes of [changed, Buffer.from('PX plain datagram, no seal'), Buffer.alloc(0)]) {
     relay.socket.send(bytes, ports[0], '127.0.0.1');
@@ -119,7 +119,7 @@ test('another key, no key and a changed byte are refused before anything is read
   }
 });
 
-test('a datagram of another version is refused as such, and its sender is told, once', async () => {
+test('a datagram of another version is refused, and its sender gets a single reply', async () => {
   const ports = [await freePort(), await freePort()] as const;
   const one = await side(0, ports);
   const other = createSocket('udp4');
@@ -129,7 +129,7 @@ test('a datagram of another version is refused as such, and its sender is told, 
   const say = (bytes: Uint8Array): void => other.send(bytes, ports[0], '127.0.0.1');
   say(Buffer.concat([Buffer.from('PS'), Buffer.alloc(60, 1)]));
   expect(await one.next()).toMatchObject({ refusal: 'other version' });
-  // Between two that do not know each other's version it must end there.
+  // A version reply gets no reply. Otherwise two nodes of different versions would answer each other for ever.
   say(Uint8Array.of(0x50, 0x53, 1));
   expect(await one.next()).toMatchObject({ refusal: 'other version' });
   const friend = await side(0, [await freePort(), ports[0]], randomBytes(32));

@@ -4,7 +4,7 @@ import { formatSchedule, type HuntCommand, parseSchedule } from '../../src/hunt/
 
 const setting = { workload: 'consensus', nodeCount: 3 };
 
-test('a schedule is read as it was written, without its answers', () => {
+test('a formatted schedule parses to the same commands, ignoring the answers', () => {
   const commands: readonly HuntCommand[] = [
     { type: 'ask', client: 'c1', node: 'n0', body: { type: 'propose', value: 'a -> b' } },
     { type: 'deliver', from: 'n0', to: 'n1', words: 'prepare ballot 3, text "x  y"' },

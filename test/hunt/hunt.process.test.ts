@@ -29,23 +29,23 @@ async function deliveriesFor(bug: string, ...words: string[]): Promise<number> {
   return stdout.match(/^deliver /gm)?.length ?? 0;
 }
 
-test('a value of its own against a report is found and shortened', async () => {
+test('a proposer that ignores accepted values is found, and the schedule is shortened', async () => {
   // Without kills no program has to be started again, which takes most of the time.
   expect(await deliveriesFor('own-value', '--seed', '3', '--faults', 'none')).toBeLessThan(25);
 });
 
-test.each(bugs)('the kept schedule of %s breaks it, and not the right prototype', async (bug) => {
+test.each(bugs)('the saved schedule for %s breaks that version, but not the correct prototype', async (bug) => {
   const wrong = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`), '--', bug);
   expect(wrong.stdout).toContain('agreement is violated: ');
   expect(wrong.code).toBe(1);
-  // The schedule with a kill also shows that the right prototype finds its promise again.
+  // The schedule with a kill also shows that the correct prototype recovers its promise.
   if (!isLong && bug !== 'forgets-promise') return;
   const right = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`));
   expect(right.stdout).toContain('all properties hold so far');
   expect(right.code).toBe(0);
 });
 
-test('the kept schedule of a log that mixes up its messages breaks it, and not a right log', async () => {
+test('the saved schedule breaks a log that reorders its messages, but not a correct log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
   const wrong = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
   expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) the log of key \d /);
@@ -53,7 +53,7 @@ test('the kept schedule of a log that mixes up its messages breaks it, and not a
   expect((await hunt('../../hosted/fixtures/logs.mjs', ...words)).code).toBe(0);
 });
 
-test('a schedule is kept as a recording, and told as JSON', async () => {
+test('a schedule can be saved as a recording and printed as JSON', async () => {
   const recording = path.join(folder, 'own-value.ndjson');
   const options = ['--replay', fixture('own-value.txt'), '--json', '--record', recording];
   const { stdout } = await hunt('paxos.mjs', ...options, '--', 'own-value');
@@ -71,12 +71,12 @@ test('a schedule is kept as a recording, and told as JSON', async () => {
 test('an interrupted search leaves no program behind', async () => {
   const file = path.join(folder, 'interrupted.txt');
   const program = start(['hunt', '--bin', fixture('paxos.mjs'), '--out', file]);
-  // More than the first cluster: the search has begun.
+  // More processes than the first cluster has show that the search has begun.
   await vi.waitUntil(() => program.left().length > 8, { timeout: 120_000 });
   program.kill('SIGINT');
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(existsSync(file)).toBe(false); // That its programs were ended is no failure of theirs.
+  expect(existsSync(file)).toBe(false); // Programs ended by the interrupt do not count as a failure.
 });
 
 test('a hunt that is interrupted while it shortens keeps its failure', async () => {
@@ -100,7 +100,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
 
-test('a short search says that it was short', async () => {
+test('a short search suggests a longer time limit', async () => {
   const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
   expect(stderr).toMatch(/can take thousands of schedules; .* --time-limit 2\n/);
   expect(code).toBe(0);
@@ -119,7 +119,7 @@ describe('bad input gets one sentence', () => {
   });
 });
 
-describe.runIf(isLong)('searching for long', () => {
+describe.runIf(isLong)('a long search', () => {
   test.each(bugs)('finds %s', async (bug) => {
     expect(await deliveriesFor(bug, '--time-limit', '600')).toBeLessThan(25);
   });
@@ -138,7 +138,7 @@ describe.runIf(isLong)('searching for long', () => {
     expect(code).toBe(1);
   });
 
-  test('finds nothing in the right prototype', async () => {
+  test('finds nothing in the correct prototype', async () => {
     const { code, stdout } = await hunt('paxos.mjs');
     expect(stdout).toMatch(/no schedule \(order of messages and faults\) violated a property: \d+ schedules tried/);
     expect(code).toBe(0);

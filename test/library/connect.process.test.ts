@@ -11,7 +11,7 @@ import { openCourse } from '../cli/course-programs.js';
 import { type Program, start } from '../cli/program.js';
 import { createClusters, realWorker } from '../cluster/clusters.js';
 
-// Clusters of other tests are not to be found.
+// A separate temporary folder keeps `connect` from finding the clusters of other tests.
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 vi.stubEnv('TMPDIR', folder);
 afterAll(() => {
@@ -57,7 +57,7 @@ async function writeConfigFile(): Promise<string> {
   return config;
 }
 
-test('replicas that people started answer commands, also those sent before they run', async () => {
+test('replicas started by hand answer commands, including those sent before they started', async () => {
   const config = await writeConfigFile();
   const client = await open({ config, app: 'kv' });
   const written = client.put('a key', '1 "2"');
@@ -75,7 +75,7 @@ test('replicas that people started answer commands, also those sent before they 
   expect(results.sort()).toEqual(['ok, 1 characters', 'ok, 2 characters']);
 });
 
-test('an error says whether the command may have been carried out', async () => {
+test('an error says whether the command may have been executed', async () => {
   const client = await open({ config: await writeConfigFile(), app: 'kv' }); // No replica runs.
   const surelyNot = [
     client.propose('5'),
@@ -100,7 +100,7 @@ test('an error says whether the command may have been carried out', async () => 
   expect(await errorOf(client.submit('put a 4'))).toMatchObject({ mayHaveHappened: false });
 });
 
-test('a proposed value is decided, or the program learns which one was', async () => {
+test('propose() returns the decided value, which may be an earlier one', async () => {
   const { cluster, seen } = await startReady(realWorker);
   const client = await open();
   expect(await client.propose('blue')).toBe('blue');

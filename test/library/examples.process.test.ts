@@ -39,7 +39,7 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Runs the file with each Node, and expects what its comments say behind each `console.log`. */
+/** Runs the file with each Node release. The expected output is in the comments after its `console.log` calls. */
 function expectCommentedOutput(cwd: string, name: string, text: string): void {
   const expected = [...text.matchAll(/console\.log\(.*\); \/\/ (.*)/g)].map(([, line]) => line);
   expect(expected.length).toBeGreaterThan(0);
@@ -76,7 +76,7 @@ function freePort(): Promise<number> {
 
 test('client.mjs', async () => {
   await startReplicas();
-  // The replicas run with a temporary folder of their own, where this program does not find what they execute.
+  // The replicas use their own temporary folder, so the example cannot look up their app there and must name it.
   const text = exampleOf('client.mjs').replace("config: 'config.txt'", "config: 'config.txt', app: 'kv'");
   writeFileSync(path.join(folder, 'client.mjs'), text);
   expectCommentedOutput(folder, 'client.mjs', text);
@@ -86,7 +86,7 @@ test('set-value.mjs', async () => {
   const hosts = ['PROPOSERS 1', 'ACCEPTORS 1', 'LEARNERS 1'];
   for (const kind of ['con', 'con', 'con', 'cli']) hosts.push(`localhost ${await freePort()} ${kind}`);
   writeFileSync(path.join(folder, 'hosts.txt'), `${hosts.join('\n')}\n`);
-  // Its own client has a value, too, but proposes it much later.
+  // The cluster's own client also has a value, but proposes it much later.
   const settings = ['clients.0.value=55', 'clients.0.after=500s', 'expect.within=600s'];
   const words = ['hosts.txt', '--headless', ...settings.flatMap((each) => ['--set', each])].join(' ');
   const cluster = start([], {
@@ -119,7 +119,7 @@ test('paxos.mjs holds under all faults, and is caught if it counts refusals as v
   expect(runIn(folder, process.execPath, 'find.mjs')).toMatch(/^agreement: n\d decided \S+, and n\d decided \S+\n$/);
 });
 
-test('all of it is type checked under strict, and runs as TypeScript', () => {
+test('the examples pass strict type checking, and a TypeScript example runs', () => {
   const typed = path.join(folder, 'typed');
   cpSync(path.join(import.meta.dirname, 'fixtures'), typed, { recursive: true });
   for (const name of ['simulate', 'client']) writeFileSync(path.join(typed, `${name}.mts`), exampleOf(`${name}.mjs`));
@@ -137,7 +137,7 @@ test('all of it is type checked under strict, and runs as TypeScript', () => {
     expect(runIn(path.join(typed, 'out'), node, 'simulate-own.mjs')).toBe('no property was violated\n'.repeat(2));
 });
 
-test('an import starts nothing and loads no screen, and require works as well', () => {
+test('require() loads the library, which starts nothing and contains neither Ink nor React', () => {
   const program = "const library = require('paxos-tui'); console.log(Object.keys(library).sort().join(' '));";
   for (const node of nodes.values()) expect(runIn(folder, node, '-e', program)).toBe('PaxosError connect simulate\n');
   const library = readFileSync(path.join(folder, 'node_modules/paxos-tui/dist/library.cjs'), 'utf8');

@@ -8,7 +8,7 @@ import type { Protocol, ProtocolEffect, ProtocolNode } from '../../src/library/p
 
 type Vote = { readonly type: 'vote'; readonly value: number };
 
-/** Each node sends its vote to all, and decides the highest of the votes that it counts: wrong with fewer than all. */
+/** Each node sends its vote to all, and decides the highest of `quorum` votes. This is safe only if it counts all. */
 class Voter implements ProtocolNode<Vote> {
   readonly votes = new Map<number, number>();
   readonly #id: number;
@@ -76,7 +76,7 @@ test('an invariant that breaks is named, with the step that broke it', () => {
   expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(/^n\d took the step that broke the invariant$/);
 });
 
-test('a node has what it saved before a crash, and nothing else', () => {
+test('a restarted node gets its saved state, unless its disk was wiped', () => {
   const starts: unknown[] = [];
   const protocol: Protocol = {
     nodes: 1,
@@ -95,7 +95,7 @@ test('a node has what it saved before a crash, and nothing else', () => {
   expect(starts).toEqual([undefined, { start: 1 }, undefined]);
 });
 
-test('a node that sends to itself for ever does not stop the time', () => {
+test('a node that sends to itself for ever does not stop virtual time', () => {
   const echo = () => [{ send: 'again', to: 0 }];
   const run = simulate({ protocol: { nodes: 1, create: () => ({ start: echo, message: echo }) } });
   expect(run.expectation.text).toBe('no node decided anything');

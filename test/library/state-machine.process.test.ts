@@ -27,7 +27,7 @@ const clock = writeModule(
   exports.commands = ['touch', 'touch', 'touch'];`,
 );
 
-test('replicas execute it, and its recording can be checked without it', async () => {
+test('replicas run a state machine from --app, and the recording can be checked without it', async () => {
   const recording = path.join(folder, 'run.ndjson');
   const headless = await run('replicas', '--headless', '--app', counter, '--record', recording);
   expect(headless).toMatchObject({ code: 0, stdout: expect.stringContaining('6 operations answered') });
@@ -38,7 +38,7 @@ test('replicas execute it, and its recording can be checked without it', async (
   expect(withCode.stdout).toMatch(/this version reproduced \S+ steps of the recording/);
 });
 
-test('one that reads the clock is caught, in processes and on all cores', async () => {
+test('a state machine that reads the clock is caught, in real processes and in sim --seeds', async () => {
   const hint = 'your state machine is not deterministic';
   const options = ['--app', clock];
   expect(await run('replicas', '--headless', ...options)).toMatchObject({

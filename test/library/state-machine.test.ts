@@ -12,7 +12,7 @@ const counter: StateMachine<{ count: number }> = {
   commands: ['add', 'get'],
 };
 
-test('replicas execute it, and keep its state over crashes and snapshots', () => {
+test('replicas run a custom state machine, and keep its state across crashes and snapshots', () => {
   const run = simulate({ app: counter });
   expect(run.verdict.text).toBe('no property was violated');
   expect(run.answers.map(({ request, result }) => `${request} ${result}`).sort()).toEqual([
@@ -28,7 +28,7 @@ test('replicas execute it, and keep its state over crashes and snapshots', () =>
 
 const hint = 'your state machine is not deterministic';
 
-test('one that reads the clock is caught by its results, or by its state', () => {
+test('a state machine that reads the clock is caught by its results or by its state', () => {
   let now = 0;
   const clockInResult = { ...counter, apply: () => now++ };
   const byResult = simulate({ app: clockInResult }).verdict;
@@ -46,7 +46,7 @@ test('one that reads the clock is caught by its results, or by its state', () =>
   expect(byState.text).toContain(hint);
 });
 
-test('single decrees have no app', () => {
+test('a single-decree preset refuses an app', () => {
   expect(() => simulate({ preset: 'run2', app: counter })).toThrow('app: only a replicated log runs an app');
 });
 

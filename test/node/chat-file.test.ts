@@ -18,7 +18,7 @@ const fail = (error: Error): never => {
 const open = (): ChatFile => openChatFile({ folder: join(folder, 'logs'), node: nodeId(2), fail });
 const text = (): string => readFileSync(join(folder, 'logs', 'learner2.txt'), 'utf8');
 
-test('lines are added behind those that are there, in a folder that is made', () => {
+test('the folder is created, and lines are appended', () => {
   const log = open();
   expect(text()).toBe('');
   log.write(0, ['one', 'zwei ä']);
@@ -27,7 +27,7 @@ test('lines are added behind those that are there, in a folder that is made', ()
   expect(text()).toBe('one\nzwei ä\nthree\n');
 });
 
-test('lines from the middle on take the place of what followed', () => {
+test('writing at an earlier line number replaces all lines from there on', () => {
   const log = open();
   log.write(0, ['one', 'zwei ä', 'three', 'four']);
   log.write(2, ['3']);
@@ -45,11 +45,11 @@ test('a restart begins with an empty file', () => {
   expect(text()).toBe('one\n');
 });
 
-test('a gap is a fault of our own, told with the numbers', () => {
+test('a gap in the line numbers throws an internal error with both numbers', () => {
   expect(() => open().write(1, ['two'])).toThrow('line 1 after 0 lines');
 });
 
-test('a folder that cannot be made is told in one sentence', () => {
+test('a folder that cannot be created is reported in one sentence', () => {
   writeFileSync(join(folder, 'logs'), 'a file in its place');
   expect(open).toThrow(/^the chat log .*learner2\.txt cannot be written: /);
 });

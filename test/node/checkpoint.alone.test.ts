@@ -8,12 +8,12 @@ import { createLyingDisk, type Storage } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord, NonCheckpointRecord } from '../../src/paxos/effect.js';
 
-/** Calls that change the disk, in order; the process ends instead of call `endAt`. */
+/** The system calls that change the disk, in order. The process is "killed" just before call number `endAt`. */
 const kernel = vi.hoisted(() => ({ calls: [] as string[], endAt: Number.POSITIVE_INFINITY, names: new Map() }));
 
 vi.mock('node:fs', async (importActual) => {
   const actual = await importActual<typeof import('node:fs')>();
-  /** A killed process calls nothing any more, and nobody hears what its last calls came to. */
+  /** Once the process is "killed", every call throws and has no effect. */
   const call = <Result>(what: string, act: () => Result): Result => {
     if (kernel.calls.length >= kernel.endAt) throw new Error('killed');
     kernel.calls.push(what);
@@ -27,7 +27,7 @@ vi.mock('node:fs', async (importActual) => {
       kernel.names.set(file, flags === 'r' ? 'folder' : basename(path));
       return file;
     },
-    // Half of what is asked for, as a kernel may do, so that there is a call in the middle of a write.
+    // Writes only half of the bytes, as a kernel may do, so that the process can be killed in the middle of a write.
     writeSync: (file: number, bytes: Buffer, offset: number, length: number, position: number) =>
       call(`write ${nameOf(file)}`, () => actual.writeSync(file, bytes, offset, Math.ceil(length / 2), position)),
     fdatasync: (file: number, done: (error: Error | null) => void) => {
@@ -80,7 +80,7 @@ function append(storage: Storage, records: readonly PersistRecord[]): boolean {
   return isDurable;
 }
 
-test('a checkpoint is written and synced beside the old log, then takes its place, then the folder is synced', () => {
+test('a checkpoint is written to a new file, synced and renamed; then the folder is synced', () => {
   const storage = open();
   append(storage, old);
   kernel.calls = [];
@@ -99,7 +99,7 @@ test('a checkpoint is written and synced beside the old log, then takes its plac
   expect(open().recoveredRecords).toEqual([...whole, round(5)]);
 });
 
-test('whenever the process ends during a checkpoint, all of the old log is there or all of the new one', () => {
+test('a crash at any point of a checkpoint leaves either the whole old log or the whole new one', () => {
   const seen = new Set<string>();
   let isDurable = false;
   for (let endAt = 0; !isDurable; endAt++) {
@@ -110,7 +110,7 @@ test('whenever the process ends during a checkpoint, all of the old log is there
     try {
       isDurable = append(storage, [checkpoint, round(4)]);
     } catch {
-      // The process has ended; what it left is looked at below.
+      // The process was "killed". The files that it left are checked below.
     }
     Object.assign(kernel, { calls: [], endAt: Number.POSITIVE_INFINITY });
     const next = open();
@@ -125,7 +125,7 @@ test('whenever the process ends during a checkpoint, all of the old log is there
   expect([...seen]).toEqual(['old', 'new']);
 });
 
-test('a new process syncs the folder, since a rename may be in the memory of the system alone', () => {
+test('a new process syncs the folder, since an earlier rename may not be durable yet', () => {
   append(open(), [checkpoint]);
   kernel.calls = [];
   open();
@@ -139,13 +139,13 @@ test('a torn checkpoint leaves the old log', () => {
   expect(open().recoveredRecords).toEqual(old);
 });
 
-test('a checkpoint that is cut is damage, since it was whole when it took its place', () => {
+test('a truncated checkpoint is refused as damage, since it was complete before the rename', () => {
   append(open(), [checkpoint, round(4)]);
   const path = join(folder, 'paxos.log');
   const whole = readFileSync(path);
   const mark = readFileSync(join(folder, 'paxos.mark'));
   for (const marked of [mark, Buffer.alloc(0)]) {
-    // Without a mark, as on disks of version 0.1.0, its first record tells what it is.
+    // Without a sync marker, as on disks of version 0.1.0, the first record identifies the checkpoint.
     for (let length = marked === mark ? 33 : 53; length < whole.length; length++) {
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
@@ -158,7 +158,7 @@ test('a checkpoint that is cut is damage, since it was whole when it took its pl
   expect(open().recoveredRecords).toEqual([snapshot, round(3), round(4)]);
 });
 
-test('of a log that begins with a checkpoint a torn end is cut, and damage before it refused', () => {
+test('after a checkpoint, a torn last write is removed, but earlier damage is refused', () => {
   const storage = open();
   append(storage, [checkpoint, round(4)]);
   const path = join(folder, 'paxos.log');
@@ -174,7 +174,7 @@ test('of a log that begins with a checkpoint a torn end is cut, and damage befor
   expect(open).toThrow(/offset 32: write number 0 is damaged or missing \(.*, since more data was written after it/);
 });
 
-test('a lying disk owes a checkpoint, too, and what it owed from before is part of it', () => {
+test('a lying disk also defers a checkpoint, which replaces the writes deferred before it', () => {
   const disk = createLyingDisk(open());
   append(disk, old);
   disk.setLying(true);

@@ -1,4 +1,4 @@
-/** How long a worker tries to find its supervisor again, on a clock that the test sets. */
+/** How long a worker tries to reconnect to its supervisor. The tests use fake timers. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -16,7 +16,7 @@ afterEach(() => {
   hub.close();
 });
 
-/** A link and what it told: frames, and its loss. */
+/** Opens a link. `told` collects the types of received frames, and 'lost' when the link gives up. */
 function openLink() {
   const told: string[] = [];
   const { url } = hub;
@@ -26,12 +26,12 @@ function openLink() {
   return { link, told };
 }
 
-/** Both timers run: for the next attempt, and for the loss. */
+/** Waits until the link has set both of its timers: one to reconnect, and one to give up. */
 async function untilBroken(): Promise<void> {
   while (vi.getTimerCount() < 2) await turn();
 }
 
-test('a link that broke is lost after a second', async () => {
+test('a broken link is reported as lost after one second', async () => {
   const { told } = openLink();
   const visit = await hub.visit();
   hub.close();
@@ -43,7 +43,7 @@ test('a link that broke is lost after a second', async () => {
   expect(told).toEqual(['lost']);
 });
 
-test('a link that breaks again and again, but each time is back in time, is not lost', async () => {
+test('a link that breaks repeatedly but always reconnects in time is not reported as lost', async () => {
   const { link, told } = openLink();
   for (let round = 0; round < 5; round++) {
     const visit = await hub.visit();

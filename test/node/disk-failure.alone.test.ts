@@ -1,3 +1,4 @@
+/** A disk whose writes or syncs fail, and the choice between blocking and asynchronous syncs. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +15,7 @@ const kernel = vi.hoisted(() => ({
   syncsInPlace: 0,
 }));
 
-/** What the medium holds of each file, by inode, and what the next sync would write there. */
+/** The simulated storage device: the durable bytes of each file by inode, and the writes that are not synced yet. */
 const medium = vi.hoisted(() => ({
   files: new Map<number, Buffer>(),
   dirty: new Map<number, { position: number; bytes: Buffer }[]>(),
@@ -22,7 +23,7 @@ const medium = vi.hoisted(() => ({
 
 vi.mock('node:fs', async (importActual) => {
   const actual = await importActual<typeof import('node:fs')>();
-  /** As Linux does it: pages are clean after a sync, also after one that failed. */
+  /** Marks the pages as clean after a sync, even a failed one, as Linux does. */
   const clean = (file: number): void => {
     const { ino } = actual.fstatSync(file);
     const dirty = medium.dirty.get(ino) ?? [];
@@ -79,7 +80,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Appends batches to a disk on which `failing` fails from the last of them on. */
+/** Appends batches to a disk. The system call `failing` fails from the last batch on. */
 function append(failing: 'sync' | 'write' | null, { batches = 1 } = {}) {
   const failures: WorkerFailure[] = [];
   const note = (): void => {};
@@ -99,7 +100,7 @@ function append(failing: 'sync' | 'write' | null, { batches = 1 } = {}) {
   return { failures, durable, disk };
 }
 
-test('a failed sync ends the process: nothing is called durable, and nothing is tried again', () => {
+test('a failed sync ends the process: nothing is reported as durable, and nothing is retried', () => {
   const { failures, durable } = append('sync');
   expect(failures).toEqual([expect.objectContaining({ code: 4 })]);
   expect(failures[0]?.message).toBe(
@@ -129,30 +130,27 @@ test.each(['sync', 'write'] as const)(
   },
 );
 
-test.each([1, 3])(
-  'after a failed sync of batch %i the next start answers only from what the medium holds',
-  (batches) => {
-    append('sync', { batches });
-    kernel.sync = null;
-    const { disk } = append(null, { batches: 0 });
-    expect(disk.recoveredRecords).toHaveLength(batches);
-    const path = join(folder, 'paxos.log');
-    expect(medium.files.get(statSync(path).ino)).toEqual(readFileSync(path));
-  },
-);
+test.each([1, 3])('after a failed sync of batch %i, the next start makes all recovered records durable', (batches) => {
+  append('sync', { batches });
+  kernel.sync = null;
+  const { disk } = append(null, { batches: 0 });
+  expect(disk.recoveredRecords).toHaveLength(batches);
+  const path = join(folder, 'paxos.log');
+  expect(medium.files.get(statSync(path).ino)).toEqual(readFileSync(path));
+});
 
 describe('while syncs are quick', () => {
   beforeEach(() => {
     vi.spyOn(process.hrtime, 'bigint').mockReturnValue(0n);
   });
 
-  test('short batches are waited for in place', () => {
+  test('short batches are synced with a blocking call', () => {
     const { durable } = append(null, { batches: 4 });
     expect(durable).toHaveBeenCalledTimes(4);
     expect(kernel).toMatchObject({ syncs: 1, syncsInPlace: 3 });
   });
 
-  test('a sync that fails in place ends the process as well', () => {
+  test('a failed blocking sync also ends the process', () => {
     const { failures, durable } = append('sync', { batches: 2 });
     expect(failures.map(({ message }) => message)).toEqual([
       `${join(folder, 'paxos.log')}: write number 1 cannot be synced to disk: no space left on device`,
@@ -162,14 +160,14 @@ describe('while syncs are quick', () => {
   });
 });
 
-test('of a slow disk no sync is waited for in place', () => {
+test('a slow disk is never synced with a blocking call', () => {
   let nowNs = 0n;
   vi.spyOn(process.hrtime, 'bigint').mockImplementation(() => (nowNs += 2_000_000n));
   append(null, { batches: 4 });
   expect(kernel).toMatchObject({ syncs: 4, syncsInPlace: 0 });
 });
 
-test('a file system that syncs no folders is spoken of, and its disk works', () => {
+test('a file system that cannot sync folders causes a note, but the disk works', () => {
   kernel.syncFolder = Object.assign(new Error('invalid argument'), { code: 'EINVAL' });
   const notes: string[] = [];
   const options = { cluster: '00000000000000c1', node: nodeId(1), note: (sentence: string) => notes.push(sentence) };

@@ -1,3 +1,4 @@
+/** The disk file of a node: recovery after a restart, torn writes, and damage. */
 import { crc32 } from 'node:zlib';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,7 +51,10 @@ function open(options: Partial<DiskOptions> = {}): { storage: Storage; notes: st
 const append = (storage: Storage, records: readonly PersistRecord[]): Promise<SyncStats | null> =>
   new Promise((resolve) => storage.append(records, resolve));
 
-/** Three batches; answers the length of the file before and after each. Nobody was told that the last one is durable. */
+/**
+ * Writes three batches, and returns the file length before and after each. The sync marker is then set back, as if the
+ * last batch had never been reported as durable.
+ */
 async function writeThreeBatches(): Promise<readonly number[]> {
   const { storage } = open();
   const lengths = [readFileSync(file).length];
@@ -82,7 +86,7 @@ function damage(offset: number, path = file): void {
 }
 
 describe('a disk', () => {
-  test('gives back what was durable, in order, and keeps its id', async () => {
+  test('recovers all durable records in order, and keeps its id', async () => {
     const { storage } = open();
     expect(storage.recoveredRecords).toEqual([]);
     expect(await append(storage, [promised(1), accepted(1, 'ü')])).toMatchObject({ records: 2 });
@@ -95,13 +99,13 @@ describe('a disk', () => {
     expect(open().storage.recoveredRecords).toHaveLength(4);
   });
 
-  test('has another id when it is formatted anew', () => {
+  test('gets a new id when it is created again', () => {
     const { diskId } = open().storage;
     rmSync(file);
     expect(open().storage.diskId).not.toBe(diskId);
   });
 
-  test('holds nothing back: a batch is in the file when it is called durable', async () => {
+  test('has written a batch to the file when it reports the batch as durable', async () => {
     const { storage } = open();
     const before = readFileSync(file).length;
     const length = await new Promise((resolve) => {
@@ -110,7 +114,7 @@ describe('a disk', () => {
     expect(length).toBeGreaterThan(before);
   });
 
-  test('takes no batch before the sync of the last one returned', () => {
+  test('refuses a batch while the previous one is still being synced', () => {
     const { storage } = open();
     storage.append([promised(1)], () => {});
     expect(() => storage.append([promised(2)], () => {})).toThrow(/is still being synced, so nothing can be appended/);
@@ -126,7 +130,7 @@ describe('a disk', () => {
 });
 
 describe('a torn write', () => {
-  test('is cut wherever it ends, with a note, and writing goes on after it', async () => {
+  test('is removed at any length, with a note, and later appends work', async () => {
     const lengths = await writeThreeBatches();
     const [, , second = 0, third = 0] = lengths;
     const whole = readFileSync(file);
@@ -143,7 +147,7 @@ describe('a torn write', () => {
     }
   });
 
-  test('is cut where its bytes are of the right number but not what was written', async () => {
+  test('is removed if it has the right length but wrong bytes', async () => {
     const [, , second = 0, third = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     for (let offset = second; offset < third; offset++) {
@@ -156,7 +160,7 @@ describe('a torn write', () => {
   });
 });
 
-describe('damage below the last batch', () => {
+describe('damage before the last batch', () => {
   test('is refused with file, offset and reason, wherever it is', async () => {
     const [, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
@@ -189,7 +193,7 @@ describe('damage below the last batch', () => {
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
-  test('of the identity is refused', () => {
+  test('is refused in the file header', () => {
     open();
     for (let offset = 0; offset < 32; offset++) {
       damage(offset);
@@ -198,16 +202,16 @@ describe('damage below the last batch', () => {
     }
   });
 
-  test('is refused where the file is none of ours', () => {
+  test('is refused if the file is not a paxos-tui disk', () => {
     writeFileSync(file, 'shopping list');
     expect(() => open()).toThrow(`${file}: offset 0: it is not a paxos-tui disk file`);
   });
 });
 
-describe('a batch that was called durable is damaged, not torn', () => {
+describe('a batch that was reported as durable counts as damaged, not torn', () => {
   const durable = `${damagedSince}it was synced to disk)`;
 
-  test('where a bit of the last one flips, or it is cut', async () => {
+  test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
     await append(storage, [promised(1)]);
     const first = readFileSync(file).length;
@@ -226,7 +230,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
     expect(open().storage.recoveredRecords).toEqual([promised(1), promised(2)]);
   });
 
-  test('where nothing is left of the log, or of its identity', async () => {
+  test('if all batches are missing, or the header is incomplete', async () => {
     await append(open().storage, [promised(1)]);
     truncateSync(file, 32);
     expect(() => open()).toThrow(`write number 0 ${durable}`);
@@ -237,10 +241,10 @@ describe('a batch that was called durable is damaged, not torn', () => {
   });
 
   test.each([
-    ['without a mark', () => rmSync(mark)],
-    ['whose mark is torn', () => truncateSync(mark, 20)],
-    ['whose mark is damaged', () => damage(12, mark)],
-  ])('but of a disk %s it is a torn write, and the next one has a mark again', async (_title, change) => {
+    ['missing', () => rmSync(mark)],
+    ['torn', () => truncateSync(mark, 20)],
+    ['damaged', () => damage(12, mark)],
+  ])('unless the sync marker is %s; opening the disk then writes a new marker', async (_title, change) => {
     const { storage } = open();
     await append(storage, [promised(1)]);
     await append(storage, [promised(2)]);
@@ -251,7 +255,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
     expect(() => open()).toThrow(`write number 0 ${durable}`);
   });
 
-  test('and the mark of a disk that was taken away says nothing of the next one', async () => {
+  test('but the sync marker of a deleted disk does not apply to a new disk', async () => {
     await append(open().storage, [promised(1)]);
     rmSync(file);
     expect(open().storage.recoveredRecords).toEqual([]);
@@ -259,7 +263,7 @@ describe('a batch that was called durable is damaged, not torn', () => {
   });
 });
 
-describe('what another version wrote is named as such', () => {
+describe('data from another version is refused with that reason', () => {
   test('a disk of another format', () => {
     open();
     const bytes = readFileSync(file);
@@ -285,7 +289,7 @@ describe('what another version wrote is named as such', () => {
   });
 });
 
-test('a folder that cannot be had is told in one sentence', () => {
+test('a folder that cannot be opened is reported in one sentence', () => {
   writeFileSync(join(folder, 'taken'), '');
   expect(() => open({ folder: join(folder, 'taken') })).toThrow(/^the disk .*taken.* cannot be opened: /);
 });

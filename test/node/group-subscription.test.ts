@@ -1,3 +1,4 @@
+/** The multicast group of a node, and the number of the node's copy of each multicast datagram. */
 import { expect, test } from 'vitest';
 import { groupSubscriptionOf } from '../../src/node/group-subscription.js';
 import { nodeIdForGroup, type GroupName, nodeInGroup } from '../../src/paxos/groups.js';
@@ -27,18 +28,18 @@ const configuration: ClusterLayout = {
 test.each([
   ['acceptors', 1, 'proposers', 0],
   ['acceptors', 3, 'proposers', 2],
-  // The sender has no copy of its own, so whoever comes after it moves up.
+  // The sender gets no copy, so the numbers of the nodes after it are one lower.
   ['acceptors', 3, 'acceptors', 1],
   ['acceptors', 1, 'acceptors', 0],
-  // Nobody's configuration names a third learner.
+  // The configuration does not list a third learner.
   ['learners', 3, 'proposers', 0],
-] as const)("%s %i has its own of a datagram's copies from %s: %i", (group, id, sender, place) => {
+] as const)('for %s %i, the copy of a multicast from %s has number %i', (group, id, sender, place) => {
   const heard = groupSubscriptionOf(configuration, nodeInGroup(group, id));
   expect(heard?.groupNodeId).toBe(nodeIdForGroup(group));
   expect(heard?.placeAmongReceiversOf(nodeInGroup(sender, 2))).toBe(place);
 });
 
-test('where nodes send to one another, nothing is heard by groups', () => {
+test('a node has no subscription if nodes send to each other directly', () => {
   const { multicast: _, log: __, ...plain } = configuration;
   expect(groupSubscriptionOf(plain, nodeInGroup('acceptors', 1))).toBeNull();
 });

@@ -32,7 +32,7 @@ test('an honest disk writes and syncs', () => {
   expect(told).toEqual(['writes 1', '1 durable in 9 us']);
 });
 
-test('a lying one says so at once and writes nothing, not even a torn batch', () => {
+test('a lying disk reports writes as durable at once and writes nothing, not even a torn batch', () => {
   const { disk, told, append } = stand();
   disk.setLying(true);
   append(1);
@@ -41,7 +41,7 @@ test('a lying one says so at once and writes nothing, not even a torn batch', ()
   expect(told).toEqual(['1 durable in 0 us', '2 3 durable in 0 us']);
 });
 
-test('honest again, it writes all that it owes as one batch before what comes next', () => {
+test('a disk that stops lying writes all deferred records as one batch before the next one', () => {
   const { disk, told, append, finish } = stand();
   disk.setLying(true);
   append(1);
@@ -49,7 +49,7 @@ test('honest again, it writes all that it owes as one batch before what comes ne
   disk.setLying(false);
   append(3);
   expect(told.slice(2)).toEqual(['writes 1 2']);
-  disk.writeTornBatch([round(4)]); // Its bytes would be where those of the debts are.
+  disk.writeTornBatch([round(4)]); // Skipped, since it would overwrite the deferred records.
   finish();
   expect(told.slice(2)).toEqual(['writes 1 2', 'writes 3']);
   finish();
@@ -58,7 +58,7 @@ test('honest again, it writes all that it owes as one batch before what comes ne
   expect(told.at(-1)).toBe('tears 5');
 });
 
-test('a lie that begins again while debts are paid keeps what waits in memory', () => {
+test('a disk that lies again while it writes deferred records also defers the waiting batch', () => {
   const { disk, told, append, finish } = stand();
   disk.setLying(true);
   append(1);

@@ -1,3 +1,4 @@
+/** Multicast sockets on the loopback interface. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
@@ -40,7 +41,7 @@ async function hear(group: MulticastGroup, notes: string[] = []): Promise<Heard>
   return { socket, next, all };
 }
 
-test('one datagram reaches all who hear the group, the sender among them, and nobody of another group', async () => {
+test('a datagram reaches all members of its group, including the sender, and no other group', async () => {
   const group = await freeGroup();
   const other = { address: '239.255.77.2', port: group.port };
   const [first, second, stranger] = [await hear(group), await hear(group), await hear(other)];
@@ -81,7 +82,7 @@ const refused = (group: MulticastGroup, of: string) =>
     (error: Error) => error.message,
   );
 
-test('an interface that is not there is said in one sentence', async () => {
+test('a missing interface is reported in one sentence', async () => {
   const { port } = await freeGroup();
   expect(await refused({ address: '239.255.77.1', port }, '192.0.2.1')).toBe(
     `the multicast group 239.255.77.1:${port} on the interface 192.0.2.1 is not available: ` +
@@ -89,7 +90,7 @@ test('an interface that is not there is said in one sentence', async () => {
   );
 });
 
-test('a port that somebody has for himself is said in one sentence', async () => {
+test('a port that another socket has bound exclusively is reported in one sentence', async () => {
   const { address, port } = await freeGroup();
   const taken = createSocket('udp4').bind({ port, address: '0.0.0.0', exclusive: true });
   await once(taken, 'listening');

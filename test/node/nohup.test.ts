@@ -12,7 +12,7 @@ test.each([
   [{ _: '/usr/bin/node' }, false],
   [{ _: '/home/nohup/paxos-tui' }, false],
   [{}, false],
-])('with a terminal and %o: %s', (environment, isIgnored) => {
+])('with a terminal and the environment %o, SIGHUP is ignored: %s', (environment, isIgnored) => {
   expect(ignoresHangUp(environment, () => true)).toBe(isIgnored);
 });
 
@@ -20,7 +20,7 @@ test.each([
   [0, false],
   [1, false],
   [2, false],
-  [null, true], // As `nohup` leaves it, whoever started that.
-])('with a terminal at %s alone: %s', (terminal, isIgnored) => {
+  [null, true], // No terminal at all, as under `nohup`.
+])('with a terminal only on file descriptor %s, SIGHUP is ignored: %s', (terminal, isIgnored) => {
   expect(ignoresHangUp({}, (file) => file === terminal)).toBe(isIgnored);
 });

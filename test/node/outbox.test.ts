@@ -1,3 +1,4 @@
+/** The outbox that batches a worker's records into frames for the hub. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { batchRecordsMax, createRecordOutbox, waitingRecordsMax } from '../../src/node/control-link.js';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -27,7 +28,7 @@ function start() {
   return { frames, outbox, hub };
 }
 
-test('the first records of a quiet moment leave together within a few milliseconds', () => {
+test('the first records after an idle period are sent together within a few milliseconds', () => {
   const { frames, outbox } = start();
   outbox.add(recordOf(0));
   outbox.add(recordOf(1));
@@ -36,7 +37,7 @@ test('the first records of a quiet moment leave together within a few millisecon
   expect(frames).toEqual([[0, 1]]);
 });
 
-test('a few batches follow each other at once, and from then on one leaves every 50 ms', () => {
+test('the first few batches are sent quickly, and then one every 50 ms', () => {
   const { frames, outbox } = start();
   const addFor = (ms: number): void => {
     for (let passedMs = 0; passedMs < ms; passedMs++) {
@@ -55,14 +56,14 @@ test('a few batches follow each other at once, and from then on one leaves every
   expect(frames.length - length).toBeGreaterThanOrEqual(24);
 });
 
-test('many records leave without waiting, in order and in frames of bounded length', () => {
+test('a full batch is sent without waiting, in order and with a bounded number of records', () => {
   const { frames, outbox } = start();
   for (let sequence = 0; sequence < 3 * batchRecordsMax; sequence++) outbox.add(recordOf(sequence));
   expect(frames.map(({ length }) => length)).toEqual([batchRecordsMax, batchRecordsMax, batchRecordsMax]);
   expect(frames.flat()).toEqual(Array.from({ length: 3 * batchRecordsMax }, (_zero, index) => index));
 });
 
-test('frames of long records are cut far below what the hub takes', () => {
+test('long records are split into frames far below the size limit of the hub', () => {
   const { frames, outbox } = start();
   for (let sequence = 0; sequence < 100; sequence++) outbox.add(recordOf(sequence, 'x'.repeat(60_000)));
   outbox.flush();
@@ -81,7 +82,7 @@ test('a hub that is behind gets nothing until it has caught up, and then everyth
   expect(frames.flat()).toEqual(Array.from({ length: 1_200 }, (_zero, index) => index));
 });
 
-test('of a hub that never catches up the last records are dropped, which shows as a gap', () => {
+test('if the queue for the hub is full, new records are dropped, which leaves a sequence gap', () => {
   const { frames, outbox, hub } = start();
   hub.takes = false;
   for (let sequence = 0; sequence < waitingRecordsMax + 10; sequence++) outbox.add(recordOf(sequence));

@@ -1,3 +1,4 @@
+/** Reports of refused datagrams: one report each for a few, and summaries for a flood. */
 import { expect, test } from 'vitest';
 import {
   type RefusalSummary,
@@ -18,14 +19,14 @@ function start() {
   return { told, counter, add, endWindow: () => windows.shift()?.() };
 }
 
-test('a few refused datagrams are told one by one, at once', () => {
+test('a few refused datagrams are reported individually and immediately', () => {
   const { told, add } = start();
   for (let index = 0; index < separateRefusalReportsMax; index++) add('garbage', index);
   expect(told).toHaveLength(separateRefusalReportsMax);
   expect(told.every(({ datagrams }) => datagrams === 1)).toBe(true);
 });
 
-test('of a flood every datagram is counted, bundled by reason', () => {
+test('in a flood every datagram is counted, in one summary for each reason', () => {
   const { told, add, endWindow } = start();
   for (let index = 0; index < 1_000; index++) add(index % 2 === 0 ? 'garbage' : 'truncated', index);
   expect(told).toHaveLength(separateRefusalReportsMax);
@@ -35,7 +36,7 @@ test('of a flood every datagram is counted, bundled by reason', () => {
   expect(told.at(-1)).toMatchObject({ reason: 'truncated', bytes: 999 });
 });
 
-test('after a flood they are told one by one again', () => {
+test('after a flood, datagrams are reported individually again', () => {
   const { told, add, endWindow } = start();
   for (let index = 0; index < 1_000; index++) add('garbage', index);
   endWindow();
@@ -44,7 +45,7 @@ test('after a flood they are told one by one again', () => {
   expect(told.slice(before)).toEqual([expect.objectContaining({ bytes: 7, datagrams: 1 })]);
 });
 
-test('what is bundled can be told before its window ends, once', () => {
+test('flush() reports the summary before its window ends, and nothing is counted twice', () => {
   const { told, add, counter, endWindow } = start();
   for (let index = 0; index < 30; index++) add('garbage', index);
   counter.flush();

@@ -11,8 +11,8 @@ import { createMachine } from '../../src/paxos/machine.js';
 import type { LogSettings } from '../../src/paxos/log-settings.js';
 
 /**
- * Of the only replica of a key-value store: a snapshot at slot 10, in which k0 is v9, and three slots after it, the
- * last of which is "put unicode zürich-→-日本".
+ * The disk of the only replica of a key-value store. It has a snapshot at slot 10, in which k0 is v9, and three slots
+ * after it. The last slot is "put unicode zürich-→-日本".
  */
 const bytes = [
   'UFhESwAAAAElK3o+7PWFY2aM699HQXSGAAAAAA0tVtlTXG2RDS1W2QAAAACdAQAAgAAAAAoAAAAKoh8ySgAAAHMyOjEwYToyOTA2',
@@ -56,7 +56,7 @@ function open(notes: string[] = []): Storage {
   });
 }
 
-/** What a replica tells when it comes back with that disk. */
+/** Boots a replica from this disk, and returns its last `applied` effect. */
 function historyOf({ diskId, recoveredRecords }: Storage): unknown {
   const machine = createMachine({ configuration: standaloneLayout(log), self, client: null });
   const effects = machine.step({
@@ -70,24 +70,24 @@ function historyOf({ diskId, recoveredRecords }: Storage): unknown {
   return effects.findLast(({ type }) => type === 'applied');
 }
 
-test('a replica comes back with all that it had executed, and keeps its seat', () => {
+test('a replica recovers all applied slots, and keeps its disk id', () => {
   const notes: string[] = [];
   const storage = open(notes);
   expect(storage.diskId).toBe('668cebdf47417486');
   expect(historyOf(storage)).toMatchObject({ decree: 12, history: 1918849367, digest: 4097225772 });
   expect(notes).toEqual([]);
-  // By now it has a mark, and opens as any other.
+  // The disk now has a sync marker, and opens like any other.
   expect(open().recoveredRecords).toEqual(storage.recoveredRecords);
 });
 
-test('a torn write at its end is cut, as it was', () => {
+test('a torn write at the end of the disk is still removed', () => {
   truncateSync(file, readFileSync(file).length - 1);
   const notes: string[] = [];
   expect(historyOf(open(notes))).toMatchObject({ decree: 11 });
   expect(notes).toEqual([expect.stringContaining('removed an incomplete write')]);
 });
 
-test('the disks of a cluster that was started by hand are known by the same id', () => {
+test('a cluster that was started by hand keeps the cluster id that its disks contain', () => {
   const members = [0, 1, 2].map(nodeId);
   const ports = members.map((node) => ({ node, port: 47_310 + node }));
   const ofThree: LogSettings = { ...log, members, quorums: { phase1: 2, phase2: 2 }, window: 32 };

@@ -1,8 +1,9 @@
+/** The scheduler of a worker: the order of timers and delayed datagrams, changes of pace, and late timers. */
 import { describe, expect, test } from 'vitest';
 import { type Pace, paces } from '../../src/faults/pace.js';
 import { type Clock, createScheduler, eventLoopLagMaxMs, type Scheduler } from '../../src/node/scheduler.js';
 
-/** A scheduler in virtual time. `drain` waits for the test, unless it is told what is found in the socket. */
+/** A scheduler in virtual time. Its `drain` calls `inSocket`, which a test sets to simulate waiting datagrams. */
 class Stage {
   nowMs = 0;
   readonly heard: string[] = [];
@@ -47,7 +48,7 @@ class Stage {
     );
   }
 
-  /** Every alarm rings in time. */
+  /** Advances the time to `atMs`, and fires every alarm on time. */
   runUntil(atMs: number): void {
     while (this.#alarm !== null && this.#alarm.atMs <= atMs) {
       this.nowMs = Math.max(this.nowMs, this.#alarm.atMs);
@@ -91,14 +92,14 @@ describe('waits', () => {
     expect(stage.heard).toEqual(['10 datagram', '10 timer']);
   });
 
-  test('that begin while another ends are not forgotten', () => {
+  test('that are started from a callback also end', () => {
     const stage = new Stage(paces.full);
     stage.scheduler.setTimer(5, () => stage.timer('nested', 5));
     stage.runUntil(100);
     expect(stage.heard).toEqual(['10 nested']);
   });
 
-  test('are over when the scheduler is closed', () => {
+  test('are cancelled when the scheduler is closed', () => {
     const stage = new Stage(paces.full);
     stage.timer('never', 5);
     stage.scheduler.close();
@@ -108,7 +109,7 @@ describe('waits', () => {
 });
 
 describe('a change of pace', () => {
-  test('stretches what is left of a timer, not what is over', () => {
+  test('stretches only the remaining time of a timer', () => {
     const stage = new Stage(paces.full);
     stage.timer('timer', 100);
     stage.runUntil(60);
@@ -117,7 +118,7 @@ describe('a change of pace', () => {
     expect(stage.heard).toEqual([`${60 + 40 * paces.fast.timeScale} timer`]);
   });
 
-  test('shrinks what is left again', () => {
+  test('shortens the remaining time if the new pace is faster', () => {
     const stage = new Stage(paces.fast);
     stage.timer('timer', 100);
     stage.runUntil(200);
@@ -126,7 +127,7 @@ describe('a change of pace', () => {
     expect(stage.heard).toEqual(['250 timer']);
   });
 
-  test('to full delivers at once and in order what waited for the pace alone', () => {
+  test('to full delivers all datagrams that only the pace delayed, at once and in order', () => {
     const stage = new Stage(paces.slow);
     stage.hop('first');
     stage.runUntil(10);
@@ -139,7 +140,7 @@ describe('a change of pace', () => {
     expect(stage.heard).toEqual(['10 first', '10 second', '11 delayed by a rule']);
   });
 
-  test('keeps datagrams in proportion between two paces that delay', () => {
+  test('scales the remaining delay of a datagram to the new pace', () => {
     const stage = new Stage(paces.slow);
     stage.hop('half of the way');
     stage.runUntil(paces.slow.baseDelayMinMs / 2);
@@ -149,8 +150,8 @@ describe('a change of pace', () => {
   });
 });
 
-describe('a timer that is found late', () => {
-  test('comes after what the socket held', () => {
+describe('a late timer', () => {
+  test('fires after the datagrams in the socket are read', () => {
     const stage = new Stage(paces.full);
     stage.timer('election-timeout', 50);
     stage.inSocket = () => stage.heard.push('datagrams that had waited');
@@ -158,7 +159,7 @@ describe('a timer that is found late', () => {
     expect(stage.heard).toEqual(['datagrams that had waited', '70 election-timeout']);
   });
 
-  test('comes after the delay that the pace gives to what the socket held', () => {
+  test('waits for the delay that the pace adds to the datagrams in the socket', () => {
     const stage = new Stage(paces.normal);
     stage.timer('election-timeout', 50);
     stage.inSocket = () => stage.hop('heartbeat');
@@ -170,7 +171,7 @@ describe('a timer that is found late', () => {
     expect(stage.heard).toEqual([`${2_000 + baseDelayMinMs} heartbeat`, `${2_000 + baseDelayMaxMs} election-timeout`]);
   });
 
-  test('is judged again: what it waited for may have ended the wait of others', () => {
+  test('does not fire if the scheduler is closed while the socket is read', () => {
     const stage = new Stage(paces.full);
     stage.timer('timer', 50);
     stage.inSocket = () => stage.scheduler.close();
@@ -178,14 +179,14 @@ describe('a timer that is found late', () => {
     expect(stage.heard).toEqual([]);
   });
 
-  test('gives way once, so that a loop that is always late still lets it end', () => {
+  test('is postponed only once, so it fires even if the event loop is always late', () => {
     const stage = new Stage(paces.normal);
     stage.timer('resend', 1);
     for (let round = 1; round <= 3; round++) stage.stallUntil(round * 10_000);
     expect(stage.heard).toEqual(['20000 resend']);
   });
 
-  test('costs nothing when it is in time', () => {
+  test('fires without draining the socket if its lag is below the limit', () => {
     const stage = new Stage(paces.full);
     stage.timer('timer', 50);
     stage.stallUntil(50 + eventLoopLagMaxMs - 1);

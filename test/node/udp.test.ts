@@ -1,3 +1,4 @@
+/** The UDP socket of a worker. */
 import { once } from 'node:events';
 import { createSocket } from 'node:dgram';
 import { afterEach, expect, test } from 'vitest';
@@ -45,7 +46,7 @@ test('a burst of a whole cluster fits into the buffers', async () => {
   expect(received).toBe(19 * 8);
 });
 
-test('a port that is wished for but taken is replaced by a free one', async () => {
+test('a preferred port that is in use is replaced by a free one, but a required port fails', async () => {
   const taken = createSocket('udp4').bind(0, '127.0.0.1');
   await once(taken, 'listening');
   const { port } = taken.address();

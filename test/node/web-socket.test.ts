@@ -1,3 +1,4 @@
+/** Our own WebSocket client, against a server of the ws library and against other servers. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -6,7 +7,7 @@ import { hostPortOf, WebSocketClient } from '../../src/node/web-socket.js';
 
 const messageBytesMax = 200_000;
 
-/** A client whose life is told as a list: 'open', texts, 'close'. */
+/** Connects a client. `told` collects its events: 'open', each received text, and 'close'. */
 function connectTo(port: number) {
   const told: string[] = [];
   let note: () => void = () => {};
@@ -45,7 +46,7 @@ class Library {
     return new Library(server);
   }
 
-  /** A client, and the socket that the library has for it. */
+  /** Connects a client. Also returns the server's socket for it. */
   async connect() {
     const connection = once(this.#server, 'connection');
     const { client, told, hears } = connectTo((this.#server.address() as AddressInfo).port);
@@ -63,7 +64,7 @@ test.each([
   ['wss://10.0.0.4:443/', 443],
   ['ws://127.0.0.1:80/', 80],
   ['wss://10.0.0.4:4000/', 4000],
-])('%s is port %d, though a URL drops the usual one', (url, port) => {
+])('%s has port %d, although URL drops default ports', (url, port) => {
   expect(hostPortOf(new URL(url)).port).toBe(port);
 });
 
@@ -78,7 +79,7 @@ describe('with a server of the ws library', () => {
 
   const connected = (): ReturnType<Library['connect']> => library.connect();
 
-  test('it shows its token and path', async () => {
+  test('the client sends its token and path', async () => {
     const { request } = await connected();
     expect(request.headers.authorization).toBe('Bearer the token');
     expect(request.url).toBe('/path');
@@ -96,7 +97,7 @@ describe('with a server of the ws library', () => {
     expect(told).toEqual(['open', text]);
   });
 
-  test('what was sent before closing arrives, and closing is in order', async () => {
+  test('texts sent before close() arrive, and the connection closes normally', async () => {
     const { client, hears, socket } = await connected();
     await hears('open');
     const texts: string[] = [];
@@ -110,7 +111,7 @@ describe('with a server of the ws library', () => {
     expect(client.isOpen).toBe(false);
   });
 
-  test('it goes when the server says so', async () => {
+  test('the client closes when the server sends a close frame', async () => {
     const { told, hears, socket } = await connected();
     socket.close(1001);
     await hears('close');
@@ -126,7 +127,7 @@ describe('with a server of the ws library', () => {
         socket.send('x', { fin: true });
       },
     ],
-  ])('a text that is too long %s ends the link and is not told', async (_how, send) => {
+  ])('a text that is too long %s closes the link and is not delivered', async (_how, send) => {
     const { told, hears, socket } = await connected();
     send(socket);
     await hears('close');
@@ -157,13 +158,13 @@ describe('with a server of another kind', () => {
     ['401', 'HTTP/1.1 401 Unauthorized\r\n\r\n'],
     ['no HTTP at all', 'SSH-2.0-server\r\n\r\n'],
     ['headers without end', 'x'.repeat(20_000)],
-  ])('an answer of %s closes it', async (_what, answer) => {
+  ])('an answer of %s closes the client', async (_what, answer) => {
     const { told, hears } = connectTo(await serverThatAnswers(answer));
     await hears('close');
     expect(told).toEqual(['close']);
   });
 
-  test('nobody there is a close like any other', async () => {
+  test('a refused connection is reported as a normal close', async () => {
     const port = await serverThatAnswers('');
     server.close();
     await once(server, 'close');

@@ -1,3 +1,4 @@
+/** A real worker with a disk: recovery after kill -9, torn writes, and disks that it must refuse. */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +26,7 @@ afterEach(() => {
 
 const bootedWorker = (incarnation: number) => stand.booted({ diskFolder: folder, incarnation });
 
-/** A disk that holds a promise of 5.0 and then an acceptance of 6.0. */
+/** Prepares a disk with a promise for ballot 5.0, followed by a value accepted in ballot 6.0. */
 async function usedDisk(): Promise<void> {
   const { worker, visit } = await bootedWorker(1);
   await stand.impostor.send(visit, prepare(5));
@@ -58,7 +59,7 @@ describe('a worker with a disk', () => {
     expect(promise.message).toMatchObject({ accepted: { ballot: ballot(6), value: 'fifty-five' } });
   });
 
-  test('keeps its disk id, which memory does not', async () => {
+  test('keeps its disk id across a restart, unlike a worker with memory storage', async () => {
     const first = await bootedWorker(1);
     first.worker.process.kill('SIGKILL');
     await first.worker.exit;
@@ -68,7 +69,7 @@ describe('a worker with a disk', () => {
     expect((await stand.hub.visit()).hello.disk).not.toBe(first.visit.hello.disk);
   });
 
-  test('tells each sync, after the steps that waited for it', async () => {
+  test('reports each sync after the steps that waited for it', async () => {
     const { visit } = await bootedWorker(1);
     await stand.impostor.send(visit, prepare(5));
     const sync = await visit.record(({ kind }) => kind === 'sync');
@@ -77,7 +78,7 @@ describe('a worker with a disk', () => {
     expect(visit.records.slice(0, index).some(({ kind }) => kind === 'step')).toBe(true);
   });
 
-  test('cuts a torn write and goes on with all that it answered for', async () => {
+  test('removes a torn write, and recovers all records that it acknowledged', async () => {
     await usedDisk();
     appendFileSync(file, Buffer.alloc(20, 7));
     const { worker, visit } = await bootedWorker(2);
@@ -88,7 +89,7 @@ describe('a worker with a disk', () => {
     );
   });
 
-  test('refuses a disk that is damaged below its last batch, with file and offset', async () => {
+  test('refuses a disk that is damaged before its last batch, with file and offset', async () => {
     await usedDisk();
     const bytes = readFileSync(file);
     bytes[60] = (bytes[60] ?? 0) ^ 1;

@@ -1,3 +1,4 @@
+/** When a real worker exits, and with which exit code and message. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
@@ -15,8 +16,8 @@ const isStepOf =
 
 const stand = createWorkerStand();
 
-describe('the end of a worker whose control link is lost', () => {
-  test('comes with a code of its own', async () => {
+describe('a worker that loses its control link', () => {
+  test('exits with code 5', async () => {
     const { worker } = await stand.booted();
     stand.hub.close();
     expect(await worker.exit).toEqual({
@@ -26,7 +27,7 @@ describe('the end of a worker whose control link is lost', () => {
     });
   });
 
-  test('does not come when the link is back in time, and nothing that waited is lost', async () => {
+  test('keeps running if it reconnects in time, and loses no record', async () => {
     const { visit } = await stand.booted();
     visit.drop();
     await visit.closed;
@@ -39,7 +40,7 @@ describe('the end of a worker whose control link is lost', () => {
     expect(sequences).toEqual(sequences.map((_sequence, index) => index));
   });
 
-  test('is not put off by a hub that lets it in and drops it again', async () => {
+  test('exits even if the hub keeps accepting and dropping its connections', async () => {
     const { worker, visit } = await stand.booted();
     visit.drop();
     const turnAway = async (): Promise<never> => {
@@ -50,8 +51,8 @@ describe('the end of a worker whose control link is lost', () => {
   });
 });
 
-describe('the end of a worker', () => {
-  test('comes when the hub says stop, after its records are sent', async () => {
+describe('a worker', () => {
+  test('exits on a stop frame, after it has sent its records', async () => {
     const { worker, visit } = await stand.booted();
     for (let round = 1; round <= 30; round++) await stand.impostor.send(visit, prepare(round));
     for (let round = 1; round <= 30; round++) await stand.impostor.hears('promise');
@@ -60,13 +61,13 @@ describe('the end of a worker', () => {
     expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(30);
   });
 
-  test('is as clean at SIGTERM', async () => {
+  test('exits cleanly on SIGTERM', async () => {
     const { worker } = await stand.booted();
     worker.process.kill('SIGTERM');
     expect(await worker.exit).toEqual({ code: 0, signal: null, lastWords: '' });
   });
 
-  test('by a broken invariant has code 70 and one sentence, and what was reported before it arrives', async () => {
+  test('exits with code 70 and one sentence on a broken invariant, after sending its records', async () => {
     const worker = await startWorker({ hubUrl: stand.hub.url }, [
       '--require',
       './test/node/fixtures/throws-at-sigusr2.cjs',
@@ -81,7 +82,7 @@ describe('the end of a worker', () => {
     expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(30);
   });
 
-  test('does not come with SIGINT', async () => {
+  test('ignores SIGINT', async () => {
     const { worker, visit } = await stand.booted();
     worker.process.kill('SIGINT');
     await stand.impostor.send(visit, prepare(4));
@@ -93,7 +94,7 @@ describe('the end of a worker', () => {
     [{ point: 'before-persist', on: 'prepare', nth: 1 }, null],
     [{ point: 'after-persist', on: 'prepare', nth: 2 }, 'promise'],
     [{ point: 'before-send', on: 'promise', nth: 2 }, 'promise'],
-  ] as const)('is sudden and has a code of its own at the planned crash %o', async (crash, answer) => {
+  ] as const)('exits with code 42 at the planned crash %o', async (crash, answer) => {
     const { worker, visit } = await stand.booted({ crashes: [{ node: nodeId(1), ...crash }] });
     await stand.impostor.send(visit, prepare(4));
     if (answer !== null) {
@@ -106,8 +107,8 @@ describe('the end of a worker', () => {
   });
 });
 
-describe('a worker that cannot begin', () => {
-  test('tells which port is taken, if it must have that one, and else takes another', async () => {
+describe('a worker that cannot start', () => {
+  test('reports a required port that is in use, but replaces a port that is only preferred', async () => {
     const socket = createSocket('udp4').bind(0, '127.0.0.1');
     await once(socket, 'listening');
     const { port } = socket.address();
@@ -119,7 +120,7 @@ describe('a worker that cannot begin', () => {
     socket.close();
   });
 
-  test('tells that it has no options', async () => {
+  test('reports that it received no options', async () => {
     const worker = await startRawWorker('');
     const lastWords = 'this script is started by paxos-tui, not by hand (it got no options on standard input)\n';
     expect(await worker.exit).toEqual({ code: 2, signal: null, lastWords });

@@ -32,7 +32,10 @@ afterEach(() => {
 async function bootedWorker(incarnation = 1) {
   const { worker, visit } = await stand.booted({ diskFolder: folder, incarnation });
   let marks = incarnation * 100;
-  /** Says it and waits until it was heard: frames are heard in order, and an opened decree is told. */
+  /**
+   * Sends a frame and waits until the worker has handled it. Frames are handled in order, so an `open-decree` frame
+   * follows as a marker, which the worker reports as a step.
+   */
   const order = async (frame: HubToWorker): Promise<void> => {
     const mark = decreeNumber(++marks);
     visit.say(frame);
@@ -47,7 +50,7 @@ async function bootedWorker(incarnation = 1) {
   return { worker, visit, order, rule };
 }
 
-/** What the next start finds on the disk. */
+/** Starts the worker again, and returns the records that it recovers from its disk. */
 async function recovered(): Promise<unknown> {
   const { visit } = await bootedWorker(2);
   const [boot] = visit.records;
@@ -57,7 +60,7 @@ async function recovered(): Promise<unknown> {
 const key = (step: number) => ({ from: nodeId(0), incarnation: 1, step, part: 0 });
 
 describe('a message that is held', () => {
-  test('waits for a hand: delivered in any order, each step with its cause', async () => {
+  test('can be delivered in any order, and each step records its cause', async () => {
     const { visit, order, rule } = await bootedWorker();
     await rule({ types: ['prepare'], isHeld: true });
     for (const round of [4, 5, 6]) await stand.impostor.send(visit, prepare(round));
@@ -71,7 +74,7 @@ describe('a message that is held', () => {
     expect(causes).toEqual([key(1), key(0)]);
   });
 
-  test('is lost when it is dropped, and is there once more when it is duplicated', async () => {
+  test('is lost when it is dropped, and is held twice when it is duplicated', async () => {
     const { visit, order, rule } = await bootedWorker();
     await rule({ isHeld: true });
     await stand.impostor.send(visit, prepare(4));
@@ -86,7 +89,7 @@ describe('a message that is held', () => {
     expect(visit.records.filter((record) => record.kind === 'step' && record.cause !== null)).toHaveLength(1);
   });
 
-  test('stays when nothing is held any more, while others pass it', async () => {
+  test('stays held after the rule is removed, while new messages are delivered', async () => {
     const { visit, order, rule } = await bootedWorker();
     await rule({ isHeld: true });
     await stand.impostor.send(visit, prepare(4));
@@ -99,8 +102,8 @@ describe('a message that is held', () => {
   });
 });
 
-describe('a worker that draws fates', () => {
-  test('separates two groups', async () => {
+describe('a worker with network faults', () => {
+  test('drops messages from the other group of a partition until it heals', async () => {
     const { visit, order } = await bootedWorker();
     const groups = [[nodeId(0)], [nodeId(1), nodeId(2)]];
     await order({ type: 'faults', settings: { seed: 1, rules: [], groups } });
@@ -112,9 +115,9 @@ describe('a worker that draws fates', () => {
     await stand.impostor.hears('promise');
   });
 
-  test('remembers which links are bad', async () => {
+  test('keeps the burst loss state of a link between messages', async () => {
     const { visit, rule } = await bootedWorker();
-    // Turns at every message: bad, good, bad, good.
+    // The link changes its state at every message: bad, good, bad, good.
     await rule({ burst: { enterRatio: 1, leaveRatio: 1, lossRatio: 1 } });
     for (const round of [4, 5, 6, 7]) await stand.impostor.send(visit, prepare(round));
     await visit.until(() => visit.records.filter((record) => record.kind === 'step' && record.cause).length === 2);
@@ -124,7 +127,7 @@ describe('a worker that draws fates', () => {
   test('lets a message be overtaken by the next one of its link', async () => {
     const { visit, rule } = await bootedWorker();
     await rule({ types: ['prepare'], reorderRatio: 1 });
-    // Both at once: on a busy machine the second one must not come too late.
+    // Sends both at once, so that the second is not too late to overtake on a busy machine.
     await Promise.all([stand.impostor.send(visit, prepare(4)), stand.impostor.send(visit, { type: 'query', decree })]);
     await visit.until(() => visit.records.filter((record) => record.kind === 'step' && record.cause).length === 2);
     const causes = visit.records.flatMap((record) => (record.kind === 'step' ? (record.cause ?? []) : []));
@@ -160,7 +163,7 @@ describe('a crash planned at run time', () => {
     expect((await next.worker.exit).lastWords).toContain(`the last ${tornBytes} bytes`);
   });
 
-  test('can be taken back', async () => {
+  test('can be cancelled', async () => {
     const { visit, order } = await bootedWorker();
     await order({ type: 'plan-crash', crash: { ...crash, nth: 1 } });
     await order({ type: 'plan-crash', crash: null });
@@ -168,7 +171,7 @@ describe('a crash planned at run time', () => {
     await stand.impostor.hears('promise');
   });
 
-  test.each(['before-persist', 'after-persist'] as const)('at %s the disk holds what it should', async (point) => {
+  test.each(['before-persist', 'after-persist'] as const)('at %s leaves the right records on disk', async (point) => {
     const { worker, visit, order } = await bootedWorker();
     await order({ type: 'plan-crash', crash: { point, on: 'prepare', nth: 1 } });
     await stand.impostor.send(visit, prepare(3));
@@ -178,7 +181,7 @@ describe('a crash planned at run time', () => {
 });
 
 describe('a disk that lies', () => {
-  test('promises as ever, and has forgotten it after kill -9', async () => {
+  test('lets the acceptor promise as usual, but loses the promise at kill -9', async () => {
     const { worker, visit, order } = await bootedWorker();
     await stand.impostor.send(visit, prepare(3));
     await stand.impostor.hears('promise');
@@ -191,7 +194,7 @@ describe('a disk that lies', () => {
     expect(await recovered()).toEqual([promised(3)]);
   });
 
-  test('writes what it owes before anything else when it is honest again', async () => {
+  test('writes the deferred records first when it stops lying', async () => {
     const { worker, visit, order } = await bootedWorker();
     await order({ type: 'disk-lies', lies: true });
     for (const round of [3, 4]) {

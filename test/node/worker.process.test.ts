@@ -1,3 +1,4 @@
+/** A real worker: its start, its answers to messages and frames, and the datagrams that it refuses. */
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
@@ -17,7 +18,7 @@ const isStepOf =
 const stand = createWorkerStand();
 
 describe('a worker', () => {
-  test('shows its token and says hello with its port and a disk id', async () => {
+  test('sends its token, and a hello with its port and disk id', async () => {
     await startWorker({ hubUrl: stand.hub.url, incarnation: 3 });
     const { hello, authorization } = await stand.hub.visit();
     expect(authorization).toBe('Bearer the control token');
@@ -26,7 +27,7 @@ describe('a worker', () => {
     expect(hello.disk).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  test('begins with boot when it hears who its peers are, and answers messages', async () => {
+  test('boots when it receives its peers, and answers messages', async () => {
     const { visit } = await stand.booted();
     expect(visit.records[0]).toMatchObject({
       kind: 'step',
@@ -45,7 +46,7 @@ describe('a worker', () => {
     expect(visit.records.map(({ sequence }) => sequence)).toEqual(visit.records.map((_record, index) => index));
   });
 
-  test('judges datagrams that come before the first peers once it knows them', async () => {
+  test('keeps datagrams that arrive before the first peers frame, and handles them after boot', async () => {
     await startWorker({ hubUrl: stand.hub.url });
     const visit = await stand.hub.visit();
     await stand.impostor.send(visit, prepare(4));
@@ -55,7 +56,7 @@ describe('a worker', () => {
     expect(visit.records[0]).toMatchObject({ input: { type: 'boot' } });
   });
 
-  test('answers after a pause what came meanwhile', async () => {
+  test('answers the messages that arrived while it was paused', async () => {
     const { worker, visit } = await stand.booted();
     worker.process.kill('SIGSTOP');
     for (let round = 1; round <= 100; round++) await stand.impostor.send(visit, prepare(round));
@@ -73,7 +74,7 @@ describe('a worker', () => {
     expect(visit.records.some((record) => record.kind === 'step' && record.input.type === 'open-decree')).toBe(true);
   });
 
-  test('learns of a decree that was opened while its link was lost, with the next peers, and once', async () => {
+  test('opens a missed decree from the next peers frame, and only once', async () => {
     const { visit } = await stand.booted();
     stand.impostor.introduce(visit, decreeNumber(3));
     stand.impostor.introduce(visit, decreeNumber(3));
@@ -86,7 +87,7 @@ describe('a worker', () => {
 });
 
 describe('a worker under faults', () => {
-  test('loses what the faults in force say is lost, and tells it', async () => {
+  test('drops a message that a fault rule loses, and reports the loss', async () => {
     const { visit } = await stand.booted();
     const rule = {
       ...noFault,
@@ -118,7 +119,7 @@ describe('a datagram', () => {
     ['not the disk of that seat', (visit) => stand.impostor.datagram(visit, prepare(4), { disk: '00000000000000d9' })],
   ];
 
-  test.each(cases)('that is %s is counted and shown, and nothing else happens', async (reason, make) => {
+  test.each(cases)('that is refused as "%s" is reported and has no other effect', async (reason, make) => {
     const { visit } = await stand.booted();
     const bytes = make(visit);
     await stand.impostor.sendBytes(visit, bytes);
@@ -131,9 +132,9 @@ describe('a datagram', () => {
     expect(visit.records.filter(isRefused)).toHaveLength(1);
   });
 
-  test('of a flood is counted, though few records tell of it', async () => {
+  test('in a flood is counted, but in few records', async () => {
     const { visit } = await stand.booted();
-    // Each round waits for its bundle, so that the kernel has no reason to drop any.
+    // Each round waits for its summary, so that the socket buffer does not overflow.
     const countOf = (records: readonly NodeRecord[]): number =>
       records.filter(isRefused).reduce((sum, { datagrams }) => sum + datagrams, 0);
     for (let round = 1; round <= 4; round++) {

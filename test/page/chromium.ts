@@ -12,13 +12,13 @@ export const chromiumPath: string | null =
     .find((found) => found !== '') ?? null;
 
 export type Browser = {
-  /** Opens a file, and waits until its page is there. */
+  /** Opens a file, and waits until its page has started. */
   open(file: string, hash?: string): Promise<void>;
   evaluate(expression: string): Promise<unknown>;
   press(key: string): Promise<void>;
   /** Waits until the expression is true in the page. */
   until(expression: string): Promise<void>;
-  /** Errors of the page, and what its policy blocked. */
+  /** Exceptions and log entries of the page, such as requests that its content security policy blocked. */
   readonly problems: readonly string[];
   close(): Promise<void>;
 };

@@ -27,7 +27,7 @@ describe.skipIf(chromiumPath === null)(
     });
     afterAll(() => browser.close());
 
-    test('a simulated run is read by keys, and goes on otherwise', async () => {
+    test('a simulated run can be branched by its URL and browsed with keys', async () => {
       await run('sim', 'run2', '--record', file('run2.ndjson'));
       await run('export', file('run2.ndjson'), '--as', 'html', '--out', file('run2.html'));
       await browser.open(file('run2.html'), '#event-187,kill-p2');
@@ -45,7 +45,7 @@ describe.skipIf(chromiumPath === null)(
       expect(browser.problems).toEqual([]);
     });
 
-    test('words of users stay text', async () => {
+    test('HTML in titles and values is shown as text', async () => {
       const hostile = '</script><img src=x onerror="document.title=1"><b>';
       const [first = '', ...rest] = readFileSync(
         path.join(import.meta.dirname, 'recordings/live-run.ndjson'),
@@ -65,7 +65,7 @@ describe.skipIf(chromiumPath === null)(
       expect(browser.problems).toEqual([]);
     });
 
-    test('the friends choose a film', async () => {
+    test('Enter plays the scenario case-1 until a film is chosen', async () => {
       await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
       await browser.open(file('play.html'));
       await browser.until(`${textOf('controls')}.includes('next: Amy asks for')`);

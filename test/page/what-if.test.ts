@@ -26,7 +26,7 @@ test.each(['run2', 'replicas', 'multicast'])('all of %s is simulated again, reco
   expect(whatIfIn(records).lastEvent).toBe(records.length);
 });
 
-test('the run is the recorded one up to the change, and goes on with it', async () => {
+test('a branch equals the recording up to the change, and then applies the change', async () => {
   const records = await simulatedRecords('run2');
   const branch = await branchOf(whatIfIn(records), [{ event: 180, request: kill(2) }]);
   expect(branch.slice(0, 180)).toEqual(records.slice(0, 180));
@@ -36,7 +36,7 @@ test('the run is the recorded one up to the change, and goes on with it', async 
   expect(feed.cluster.nodes.get(2 as NodeId)?.processState).toBe('killed');
 });
 
-test('what a dashboard refuses is refused', async () => {
+test('a change that the dashboard would refuse is refused', async () => {
   const whatIf = whatIfIn(await simulatedRecords('run2'));
   const twice = await whatIf.branch([
     { event: 180, request: kill(2) },
@@ -45,14 +45,14 @@ test('what a dashboard refuses is refused', async () => {
   expect(twice).toMatchObject({ ok: false });
 });
 
-test('only as far as the core gives the recorded records', async () => {
+test('changes are possible only as far as the simulation reproduces the recording', async () => {
   const records = [...(await simulatedRecords('run2'))];
   const [changed] = records.splice(100, 1);
   expect(changed).toBeDefined();
   expect(whatIfIn(records).lastEvent).toBe(100);
 });
 
-test('an address names a moment and what was changed before it', async () => {
+test('the URL hash names an event and the changes before it', async () => {
   const [run] = await simulatedRecords('run2');
   if (run?.kind !== 'run') throw new Error('no run');
   const { configuration } = run.preset;

@@ -11,7 +11,7 @@ import { presetNamed, presetsFolder } from '../sim/judged.js';
 const configuration = { proposers: [nodeId(0)], acceptors: [nodeId(1)], learners: [], clients: [] };
 const source = join(import.meta.dirname, '../../src');
 
-/** What an acceptor answers to a prepare. */
+/** Returns the types of the effects with which an acceptor handles a prepare. */
 function answer(quirks: readonly (typeof bugNames)[number][] | null): readonly string[] {
   const options = { configuration, self: nodeId(1), client: null };
   const machine = createMachine(quirks === null ? options : { ...options, bugs: bugsOf(quirks) });
@@ -20,26 +20,26 @@ function answer(quirks: readonly (typeof bugNames)[number][] | null): readonly s
   return machine.step({ type: 'message', from: nodeId(0), message }).map(({ type }) => type);
 }
 
-describe('quirks', () => {
-  test('a machine has none unless its options name one', () => {
+describe('bugs', () => {
+  test('a machine has no bug unless its options name one', () => {
     expect(answer(null)).toEqual(['persist', 'send']);
     expect(answer([])).toEqual(['persist', 'send']);
     expect(answer(['forgets-promise'])).toEqual(['send']);
   });
 
-  test('nobody names none, and nothing named is none', () => {
+  test('bugsOf() returns the empty set for undefined and for an empty list', () => {
     expect(bugsOf(undefined)).toBe(noBugs);
     expect(bugsOf([])).toBe(noBugs);
     expect(noBugs.size).toBe(0);
   });
 
-  test('sound nodes take majorities for quorums', () => {
+  test('nodes without bugs use majority quorums', () => {
     for (let acceptors = 1; acceptors <= 9; acceptors++) {
       expect(quorumsWithBugs(majorityQuorums(acceptors), acceptors, noBugs)).toEqual(majorityQuorums(acceptors));
     }
   });
 
-  test('no shipped preset has a quirk that its title does not name', async () => {
+  test('no shipped preset has a bug that its title does not name', async () => {
     const names = readdirSync(presetsFolder).filter((name) => name.endsWith('.yaml'));
     expect(names.length).toBeGreaterThan(5);
     for (const file of names) {
@@ -48,7 +48,7 @@ describe('quirks', () => {
     }
   });
 
-  test('each acts somewhere, and is asked for by name there', () => {
+  test('the protocol code checks for every bug by its name', () => {
     const files = readdirSync(source, { recursive: true, encoding: 'utf8' });
     const texts = files
       .filter((name) => /^(paxos|schema)\/.*\.ts$/.test(name) && !name.endsWith('bugs.ts'))

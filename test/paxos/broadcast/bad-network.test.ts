@@ -20,7 +20,7 @@ describe('a bad network', () => {
     expect(runToLearned(cluster, both)).toBeLessThan(5_000);
   });
 
-  test('answers that take longer than a proposer waits for them make a leader all the same', () => {
+  test("a leader is elected even if replies take longer than the proposer's timeout", () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = startCluster({ seed, rules: [{ ...noFault, lossRatio: 0.1, delayMaxMs: 700 }] });
       expect(runToLearned(cluster, both, 60_000)).toBeLessThan(15_000);
@@ -30,11 +30,11 @@ describe('a bad network', () => {
   test.each([600, 1_000, 5_000])('every datagram takes %i ms', (delayMs) => {
     const rules = [{ ...noFault, delayMinMs: delayMs, delayMaxMs: delayMs }];
     const cluster = startCluster({ rules });
-    // Who is there, the table, a promise, and a row of values: each there and back.
+    // Discovery, the configuration, phase 1 and a batch of values each take a round trip.
     expect(runToLearned(cluster, both, 200_000)).toBeLessThan(16 * delayMs);
   });
 
-  test.each([1, 2, 3, 4])('a client and the leader never hear one another, or only one of them: seed %i', (seed) => {
+  test.each([1, 2, 3, 4])('values are learned if one direction between client and leader is cut: seed %i', (seed) => {
     for (const [from, to] of [
       [client(1), proposer(1)],
       [proposer(1), client(1)],
@@ -53,7 +53,7 @@ describe('a bad network', () => {
     }
   });
 
-  test('each receiver has a fate of its own', () => {
+  test('loss is drawn independently for each receiver', () => {
     const cluster = startCluster({ count: 200, rules: [{ ...noFault, lossRatio: 0.2 }] });
     runToLearned(cluster, both);
     const lost = new Map<string, Set<NodeId>>();
@@ -70,7 +70,7 @@ describe('a bad network', () => {
 });
 
 describe('determinism', () => {
-  test('the same seed gives the same trace, over bytes as over objects; another seed another', () => {
+  test('the same seed gives the same trace with or without encoding, and another seed differs', () => {
     const traceOf = (seed: number, wire: 'bytes' | 'handed-on'): string => {
       const cluster = startCluster({ count: 20, seed, wire, rules: [{ ...noFault, lossRatio: 0.1 }] });
       cluster.world.schedule(300, () => cluster.world.act({ type: 'kill', node: proposer(1) }));

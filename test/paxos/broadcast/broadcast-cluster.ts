@@ -17,13 +17,13 @@ import { createOpinion, type Opinion } from './broadcast-opinion.js';
 import { leftoversOf } from './leftovers.js';
 
 export type ClusterOptions = {
-  /** How many of each; acceptors that may be there are three unless it is said. */
+  /** The number of nodes of each role. `acceptorsMax`, the highest possible number of acceptors, defaults to 3. */
   readonly clients?: number;
   readonly proposers?: number;
   readonly acceptors?: number;
   readonly learners?: number;
   readonly acceptorsMax?: number;
-  /** Of each client. */
+  /** The values that each client submits. */
   readonly values?: readonly string[];
   readonly count?: number;
   readonly afterMs?: number;
@@ -32,10 +32,10 @@ export type ClusterOptions = {
   readonly events?: readonly TimedEvent[];
   readonly rules?: Preset['rules'];
   readonly storage?: Preset['storage'];
-  /** How long a disk takes at most to write a batch. */
+  /** The longest time that a disk takes to write a batch. */
   readonly syncMaxMs?: number;
   readonly seed?: number;
-  /** Of every node. */
+  /** The bugs that every node has. */
   readonly bugs?: Bugs;
   readonly wire?: WireFormat;
 };
@@ -44,7 +44,7 @@ export type Cluster = {
   readonly world: World;
   readonly records: readonly TraceRecord[];
   readonly opinion: Opinion;
-  /** What is inside of those that run or ran last. */
+  /** The internal state of each node's latest incarnation. */
   readonly nodes: ReadonlyMap<NodeId, BroadcastNode>;
 };
 
@@ -145,7 +145,7 @@ export function runFor({ world }: Cluster, forMs: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + forMs, events: world.eventCount() + eventsMax });
 }
 
-/** After all is learned: nothing waits anywhere, and nothing is counted that is over. */
+/** Call this after all values are learned. Checks that no node has pending work or leftover counts. */
 export function expectDrained(cluster: Cluster): void {
   runFor(cluster, 3_000);
   const left = [...cluster.nodes].flatMap(([node, inside]) => {
@@ -155,7 +155,7 @@ export function expectDrained(cluster: Cluster): void {
   expect(left).toEqual([]);
 }
 
-/** Goes on until these learners have told all that clients submitted, and all clients know it. */
+/** Runs until these learners have printed all submitted values and all are acknowledged. Returns the time taken. */
 export function runToLearned(cluster: Cluster, learners: readonly NodeId[], withinMs = 20_000): number {
   const { world, opinion } = cluster;
   const sinceMs = world.nowMs();

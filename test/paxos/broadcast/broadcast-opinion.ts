@@ -12,16 +12,16 @@ import type { TraceRecord } from '../../../src/schema/trace.js';
 
 export type Opinion = {
   fold(record: TraceRecord): void;
-  /** Throws where something is wrong at the end. */
+  /** The final check. Throws if a learner printed a value more often than it was submitted. */
   judge(): void;
-  /** By session and sequence: the value. */
+  /** The submitted values, by session and sequence number. */
   readonly submitted: Map<string, string>;
   readonly acknowledged: Set<string>;
-  /** Of the running incarnation. */
+  /** Returns the lines that the node's current incarnation has printed. */
   linesAt(node: NodeId): readonly string[];
-  /** Slots told by somebody, by digest of their value. */
+  /** The digest of each slot that any node has applied. */
   readonly slots: Map<number, number>;
-  /** Who led, in the order in which they took office. */
+  /** The ballots of all leaders, in the order in which they became leader. */
   readonly leaders: string[];
   readonly refusals: string[];
 };
@@ -29,21 +29,21 @@ export type Opinion = {
 /** Throws at the first record that breaks a rule. */
 export function createOpinion(): Opinion {
   const lines = new Map<NodeId, string[]>();
-  /** The longest that any learner told. */
+  /** The longest sequence of lines that any learner has printed. */
   const longest: string[] = [];
   const seats = new Map<NodeId, string>();
   const accepted = new Map<string, string>();
   const votes = new Map<string, Set<NodeId>>();
-  /** By slot, whoever said so. */
+  /** The value of each slot that any node has reported as decided. */
   const decided = new Map<number, string>();
-  /** By the text of a table of seats. */
+  /** The nodes that have persisted each configuration, by its JSON text. */
   const writers = new Map<string, Set<NodeId>>();
   const opinion: Opinion = {
     fold(record) {
       if (record.kind !== 'step') return;
       if (record.input.type === 'boot') {
         lines.delete(record.node);
-        // A node that was killed may have written what it never told of.
+        // A killed node may have persisted records that it never reported.
         for (const recovered of record.input.recovered) write(record.node, recovered);
       }
       for (const effect of record.effects) foldEffect(record.node, effect);
@@ -90,7 +90,10 @@ export function createOpinion(): Opinion {
     }
   }
 
-  /** Proposers go by a table once a quorum knows that it is in force: from then on its seats keep their disks. */
+  /**
+   * A node may use a configuration only after a quorum has persisted it. Once a proposer uses it, the disks of its
+   * members must never change.
+   */
   function seat(by: NodeId, table: MemberConfiguration): void {
     const wrote = writers.get(JSON.stringify(table))?.size ?? 0;
     same(wrote >= table.quorums.phase1, true, `a quorum wrote down table ${table.number}`);
@@ -146,7 +149,7 @@ export function createOpinion(): Opinion {
   return opinion;
 }
 
-/** Many thousand times, so without the test's own machinery. */
+/** Replaces `expect`, which is too slow for many thousands of calls. */
 function same<Value>(value: Value, expected: Value, what: string): void {
   if (value !== expected) throw new Error(`${what}: expected ${String(expected)}, found ${String(value)}`);
 }

@@ -57,7 +57,7 @@ export function runSchedule(seed: number, bugs?: Bugs): Schedule {
     ...(bugs === undefined ? {} : { bugs }),
   });
   const { world } = cluster;
-  // The one acceptor that may lose its memory: a quorum of the others keeps all.
+  // Only this acceptor may lose its state. The others form a quorum that keeps everything.
   const frail = pick(random, acceptors);
   const late = [...learners, ...proposers, frail].filter(() => random.between(0, 3) === 0);
   for (const node of late) away(cluster, random, node, 1_500);

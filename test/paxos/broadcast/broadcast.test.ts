@@ -24,14 +24,14 @@ const start = ({ world }: Cluster, ...nodes: NodeId[]): void => {
 };
 const told = ({ opinion }: Cluster, node = learner(1)): number => opinion.linesAt(node).length;
 
-/** In the midst of it: some values are told, and not all. */
+/** Runs until learner 1 has printed `lines` values, so that a test can inject a fault in the middle of a run. */
 function runToLine(cluster: Cluster, lines: number): void {
   cluster.world.runUntil(() => told(cluster) >= lines, { atMs: 60_000, events: 1_000_000 });
   expect(told(cluster)).toBeGreaterThanOrEqual(lines);
 }
 
 describe('without faults', () => {
-  test('two learners tell what two clients submit, in one order', () => {
+  test('two learners print the values of two clients in the same order', () => {
     const cluster = startCluster({ count: 100 });
     const tookMs = runToLearned(cluster, both);
     expect(cluster.opinion.linesAt(learner(1))).toEqual(cluster.opinion.linesAt(learner(2)));
@@ -40,13 +40,13 @@ describe('without faults', () => {
     expect(tookMs).toBeLessThan(1_000);
   });
 
-  test('the same value is told as often as it was submitted, by one client and by two', () => {
+  test('a repeated value is printed as often as it was submitted, by one client or by two', () => {
     const cluster = startCluster({ count: 0, values: ['7', '7', '', '7'] });
     runToLearned(cluster, both);
     expect([...cluster.opinion.linesAt(learner(2))].sort()).toEqual(['', '', '7', '7', '7', '7', '7', '7']);
   });
 
-  test('values are any bytes, a line each, as long as one message carries', () => {
+  test('a value is one line of any bytes, up to the length that fits in a message', () => {
     const cluster = startCluster({ count: 0, clients: 1 });
     const bytes = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte)).join('');
     const values = [bytes.replace('\n', ''), ':1.2.3:', 'x'.repeat(15_900), ''];
@@ -61,7 +61,7 @@ describe('without faults', () => {
     expect(cluster.opinion.refusals).toEqual(['the value is too long: 16000 characters, but the limit is 15978']);
   });
 
-  test('off loopback no message is so long that a network would cut it', () => {
+  test('on a real interface no message is long enough to be fragmented', () => {
     const cluster = startCluster({ count: 200, interface: '10.0.0.1', log: { batchMax: 1_000 } });
     runToLearned(cluster, both);
     const lengths = cluster.records.flatMap((record) =>
@@ -84,7 +84,7 @@ describe('without faults', () => {
     runToLearned(startCluster({ acceptors: 3, acceptorsMax: 5 }), both);
   });
 
-  test('an acceptor above the number that there may be has no seat', () => {
+  test('an acceptor whose id is above acceptorsMax does not take part', () => {
     const cluster = startCluster({ acceptors: 4, acceptorsMax: 3 });
     kill(cluster, acceptor(1), acceptor(2));
     runFor(cluster, 3_000);
@@ -96,7 +96,7 @@ describe('without faults', () => {
 });
 
 describe('late and restarted nodes', () => {
-  test('a learner that starts late tells all from the first slot, and so does one that restarts', () => {
+  test('a learner that starts late or restarts prints all values from the first slot on', () => {
     const cluster = startCluster({ count: 100 });
     kill(cluster, learner(2));
     runToLearned(cluster, [learner(1)]);
@@ -109,7 +109,7 @@ describe('late and restarted nodes', () => {
     expect(runToLearned(cluster, both)).toBeLessThan(2_000);
   });
 
-  test('an acceptor that arrives late gets a seat, learns all, and carries the run with one other', () => {
+  test('a late acceptor becomes a member, catches up, and forms a quorum with one other', () => {
     const cluster = startCluster({ count: 50 });
     kill(cluster, acceptor(3));
     runToLearned(cluster, both);
@@ -119,20 +119,20 @@ describe('late and restarted nodes', () => {
     cluster.world.propose(client(1), 'later', null);
     cluster.world.runUntil(() => told(cluster) > 100, { atMs: 30_000, events: 1_000_000 });
     expect(cluster.opinion.linesAt(learner(1)).at(-1)).toBe('later');
-    // Two that were not there together hold all of it.
+    // A restarted learner gets all values from acceptors 2 and 3, although 3 joined late.
     kill(cluster, learner(2));
     start(cluster, learner(2));
     runToLearned(cluster, both);
   });
 
-  test('an acceptor that lost its memory has no seat any more, and says so', () => {
+  test('an acceptor that lost its state no longer votes, and reports that', () => {
     const cluster = startCluster({ count: 50, afterMs: 600 });
     runFor(cluster, 500);
     kill(cluster, acceptor(2));
     start(cluster, acceptor(2));
     runToLearned(cluster, both);
     expect(cluster.opinion.refusals).toEqual(['acceptor 2 does not vote, as the configuration lists a different disk']);
-    // Two memories are lost of three: nothing can be decided any more, and nothing wrong is.
+    // Two of three acceptors lose their state. Nothing more can be decided, but safety holds.
     kill(cluster, acceptor(3));
     start(cluster, acceptor(3));
     cluster.world.propose(client(1), 'in vain', null);
@@ -140,7 +140,7 @@ describe('late and restarted nodes', () => {
     expect(told(cluster)).toBe(100);
   });
 
-  test('acceptors with disks come back with all that they held', () => {
+  test('acceptors with disks recover all their state after a restart', () => {
     const cluster = startCluster({ count: 100, storage: 'disk' });
     runToLine(cluster, 40);
     kill(cluster, ...acceptors);
@@ -153,7 +153,7 @@ describe('late and restarted nodes', () => {
     expect(told(cluster)).toBe(200);
   });
 
-  test('a learner that missed the last decision is told of it while nothing else happens', () => {
+  test('a learner that missed the last decision catches up while the cluster is idle', () => {
     const cluster = startCluster({ count: 30, clients: 1, afterMs: 800 });
     runFor(cluster, 700);
     cluster.world.act({ type: 'partition', groups: [[learner(2)], [...acceptors, proposer(1), proposer(2)]] });
@@ -166,7 +166,7 @@ describe('late and restarted nodes', () => {
 });
 
 describe('leaders', () => {
-  test('when the leader dies while values flow, the other proposer goes on', () => {
+  test('when the leader is killed under load, the other proposer takes over', () => {
     const cluster = startCluster({ count: 200, log: { window: 4 } });
     runToLine(cluster, 100);
     expect(cluster.opinion.leaders).toEqual(['1.21']);
@@ -178,7 +178,7 @@ describe('leaders', () => {
     expect(cluster.opinion.leaders.length).toBe(2);
   });
 
-  test('a proposer that restarts uses no ballot of its past', () => {
+  test('a restarted proposer never reuses a ballot', () => {
     const cluster = startCluster({ count: 200, proposers: 1, log: { window: 4 } });
     for (const lines of [50, 100, 150]) {
       runToLine(cluster, lines);
@@ -205,10 +205,10 @@ describe('leaders', () => {
     expect(cluster.opinion.leaders).toEqual(['1.21', '2.22']);
   });
 
-  test('a tail that is too long for one message reaches the next leader in parts', () => {
+  test('a promise that is too long for one message reaches the next leader in parts', () => {
     const cluster = startCluster({ count: 0, clients: 1, log: { window: 32 } });
     runFor(cluster, 500);
-    // Accepted by all, and known to nobody to be decided.
+    // All acceptors accept the values, but no node learns that they are decided.
     const votes = ['broadcast-accepted', 'heartbeat'] as const;
     cluster.world.setRules([{ ...noFault, types: votes, lossRatio: 1 }]);
     const values = Array.from({ length: 12 }, (_, index) => String(index).padEnd(15_000, '.'));
@@ -252,7 +252,7 @@ describe('an acceptor that is far behind', () => {
     expect(cluster.opinion.linesAt(learner(1)).at(-1)).toBe('after');
   });
 
-  test('holds back no leader if it fetches nothing', () => {
+  test('does not block a new leader even if it cannot catch up', () => {
     const cluster = farBehind();
     cluster.world.setRules([{ ...noFault, types: ['decisions', 'heartbeat'], lossRatio: 1 }]);
     cluster.world.act({ type: 'partition', groups: [] });

@@ -27,7 +27,7 @@ const three = table(1, [
   [2, 'b'],
   [3, 'c'],
 ]);
-/** The same with another disk of acceptor 3. */
+/** Like `three`, but acceptor 3 has another disk. */
 const other = table(1, [
   [1, 'a'],
   [2, 'b'],
@@ -44,7 +44,7 @@ type Known = {
   readonly hasPromised: boolean;
 };
 
-/** What acceptor 2 knows after it heard of a table. */
+/** Returns the persisted and the active configuration of acceptor 2 after it has received a configuration. */
 function knownAfter(before: Known, heard: Configuration, isInForce: boolean): Known {
   const state = createAcceptor({
     self: acceptor(2),
@@ -68,28 +68,28 @@ const lost: Known = { written: three, inForce: two, hasPromised: true };
 const settled: Known = { written: three, inForce: three, hasPromised: true };
 
 test.each<readonly [string, Known, Configuration, boolean]>([
-  ['a later table that keeps the seats in force', { written: two, inForce: two, hasPromised: true }, three, false],
-  ['a later table in the place of one that was only written down', lost, { ...other, number: 2 }, false],
-  ['one in force in the place of one that was only written down', lost, other, true],
-  ['a later one in force', { written: two, inForce: two, hasPromised: true }, three, true],
-  ['any table while it holds nothing', { written: two, inForce: null, hasPromised: false }, otherRun, false],
-])('an acceptor writes down %s', (_title, before, heard, isInForce) => {
+  ['a later one that keeps the active members', { written: two, inForce: two, hasPromised: true }, three, false],
+  ['a later one, replacing one that was persisted but never active', lost, { ...other, number: 2 }, false],
+  ['an active one, replacing one that was persisted but never active', lost, other, true],
+  ['a later one that is active', { written: two, inForce: two, hasPromised: true }, three, true],
+  ['any one, before its first promise', { written: two, inForce: null, hasPromised: false }, otherRun, false],
+])('an acceptor persists a configuration: %s', (_title, before, heard, isInForce) => {
   const after = knownAfter(before, heard, isInForce);
   expect(after).toEqual({ ...before, written: heard, inForce: isInForce ? heard : before.inForce });
 });
 
 test.each<readonly [string, Known, Configuration, boolean]>([
-  ['an earlier table', settled, two, false],
+  ['an earlier one', settled, two, false],
   ['one with the same number', lost, other, false],
-  ['one without a seat that is in force', settled, { ...other, number: 2 }, false],
-  ['one in force that is older than what it wrote down', { ...lost, written: { ...three, number: 2 } }, other, true],
-  ['a table of another run once it promised something', settled, otherRun, true],
-  ['one in which it has no seat', settled, { ...three, number: 2, members: three.members.slice(2) }, true],
-])('an acceptor does not write down %s', (_title, before, heard, isInForce) => {
+  ['one that lacks an active member', settled, { ...other, number: 2 }, false],
+  ['an active one older than the persisted one', { ...lost, written: { ...three, number: 2 } }, other, true],
+  ['one of another run, after its first promise', settled, otherRun, true],
+  ['one in which it is not a member', settled, { ...three, number: 2, members: three.members.slice(2) }, true],
+])('an acceptor does not persist a configuration: %s', (_title, before, heard, isInForce) => {
   expect(knownAfter(before, heard, isInForce)).toEqual(before);
 });
 
-test('an acceptor that starts again on its disk goes by the table in force, not by one that lost', () => {
+test('a restarted acceptor recovers its active configuration apart from the last persisted one', () => {
   const state = createAcceptor({
     self: acceptor(2),
     groupMembers: { clients: [], proposers: [], acceptors: [], learners: [] },
@@ -105,14 +105,14 @@ test('an acceptor that starts again on its disk goes by the table in force, not 
   expect([state.activeConfiguration, state.persistedConfiguration]).toEqual([two, three]);
 });
 
-/** As if a proposer that is gone had asked for it. */
+/** Asks an acceptor to persist a configuration, in the name of a proposer that no longer runs. */
 function writeDown({ world }: Cluster, node: NodeId, seats: Configuration): void {
   const message = { type: 'acceptor-probe', nonce: 7, configuration: seats, isActive: false } as const;
   const input = { type: 'message', from: proposer(3), message, disk: '00000000000000aa' } as const;
   submitInput(world.nodes, node, input);
 }
 
-test('acceptors that wrote down two disks for one seat found a run all the same, with the one that is there', () => {
+test('acceptors that persisted different disks for a member form a cluster with its real disk', () => {
   const cluster = startCluster({ count: 20 });
   const diskOf = (id: number): string => cluster.world.nodes.byProcessKey.get(acceptor(id))?.disk.id ?? '';
   const [first, third] = [diskOf(1), diskOf(3)];

@@ -24,14 +24,14 @@ const configuration = {
 const nobody = { clients: [], proposers: [], acceptors, learners: [] };
 const text = '7.1.0:1:x';
 
-/** One that has found its run. */
+/** Creates a learner that has already discovered its run. */
 function createStand() {
   const state = createLearner({ groupMembers: nobody, bugs: noBugs, acceptorsMax: 3 });
   const node: BroadcastNode = { role: 'learner', state };
   const step = (input: Input): readonly Effect[] => stepBroadcastNode(node, input);
   const hear = (message: Message, from = leader): readonly Effect[] =>
     step({ type: 'message', from, disk: `disk${from}`, message });
-  /** What it asks for meanwhile. */
+  /** Fires the learner's timer `ticks` times. Returns the types of the messages that it sends. */
   const wait = (ticks: number): ReadonlySet<MessageType> => {
     const asked = new Set<MessageType>();
     for (let tick = 0; tick < ticks; tick++) {
@@ -57,13 +57,13 @@ function createStand() {
 const proposed: Message = { type: 'slot-accept', ballot, first: one, values: [text], decided: zero };
 const voted: Message = { type: 'broadcast-accepted', ballot, first: one, digests: [digestOfText(text)] };
 
-test('it looks for another run where its own is silent and it knows no decision', () => {
+test('a learner probes for another run if its own is silent and it knows no decision', () => {
   const { hear, wait } = createStand();
   hear(proposed);
   expect(wait(30)).toEqual(new Set(['acceptor-probe']));
 });
 
-test('it stays with its run once it knows a decision, even one that it cannot tell yet', () => {
+test('a learner stays with its run once it knows a decision, even one that it cannot print yet', () => {
   const { hear, wait } = createStand();
   hear(proposed);
   const effects = acceptors.flatMap((acceptor) => hear(voted, acceptor));
@@ -71,7 +71,7 @@ test('it stays with its run once it knows a decision, even one that it cannot te
   expect(wait(30)).toEqual(new Set(['catch-up']));
 });
 
-test('what was proposed in a slot that nobody speaks of any more is dropped, and learned when it comes back', () => {
+test('a learner drops a stale proposal, and still learns the slot if it is proposed again', () => {
   const { node, hear, wait } = createStand();
   hear({ ...proposed, first: zero } as Message);
   expect(leftoversOf(node)).toEqual({ slots: 1 });
@@ -96,8 +96,8 @@ test('what was proposed in a slot that nobody speaks of any more is dropped, and
   ]);
 });
 
-test('a run that acceptors only wrote down keeps it for long only where one knows a decision', () => {
-  /** What it asks for while acceptor 2 speaks all the time. */
+test('a learner stays with a run whose configuration is not active only if a slot is decided', () => {
+  /** Returns the types of the messages that the learner sends while acceptor 2 keeps sending its status. */
   const askedWhile = (isActive: boolean, decidedBelow: typeof zero): ReadonlySet<MessageType> => {
     const { hear, wait } = createStand();
     const word = {
@@ -131,10 +131,10 @@ const table = (number: number, ...disks: readonly string[]) => ({
   })),
 });
 const ours = table(0, 'a', 'b', 'c');
-/** Each word: number and disk of the acceptor, what it wrote down, and the question that it answers. */
+/** An acceptor's status: its id, its disk, its persisted configuration, and the nonce of the probe that it answers. */
 type Word = readonly [number, string, typeof ours, number];
 
-/** Numbers of the tables that it takes for ones in force. */
+/** Sends the statuses to a new learner. Returns the numbers of the configurations that it treats as active. */
 function tablesJoined(bugs: Bugs, ...words: readonly Word[]): readonly number[] {
   const state = createLearner({ groupMembers: nobody, bugs, acceptorsMax: 3 });
   const node: BroadcastNode = { role: 'learner', state };
@@ -154,7 +154,7 @@ function tablesJoined(bugs: Bugs, ...words: readonly Word[]): readonly number[] 
   return effects.flatMap((effect) => (effect.type === 'configured' ? [effect.configuration.number] : []));
 }
 
-test('it takes a table for one in force once a quorum of its own acceptors answer that they wrote it down', () => {
+test('a learner adopts a configuration once a quorum of its members reply that they persisted it', () => {
   const joins = (...words: readonly Word[]): boolean => tablesJoined(noBugs, ...words).length > 0;
   expect(joins([1, 'a', ours, 9], [3, 'c', ours, 9])).toBe(true);
   expect(tablesJoined(new Set(['founds-alone']), [1, 'a', ours, 9]), 'where that rule is broken').toEqual([0]);
@@ -165,7 +165,7 @@ test('it takes a table for one in force once a quorum of its own acceptors answe
   expect(joins([1, 'a', ours, 9], [2, 'b', ours, 0]), 'a word that nobody asked for').toBe(false);
 });
 
-test('one that knows an older table takes the one that goes on from it, once a quorum wrote that down', () => {
+test('a learner moves to the next configuration once a quorum has persisted it', () => {
   const older = table(0, 'a', 'b');
   const later = table(1, 'a', 'b', 'c');
   const joinsAfter = (...words: readonly Word[]): readonly number[] =>

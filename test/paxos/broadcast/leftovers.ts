@@ -4,7 +4,7 @@
  */
 import type { BroadcastNode } from '../../../src/paxos/broadcast/machine.js';
 
-/** Those that are not, with their sizes. */
+/** Returns the names and sizes of all queues, sets and counters that are not empty. */
 export function leftoversOf(node: BroadcastNode): Readonly<Record<string, number>> {
   return Object.fromEntries(Object.entries(sizesOf(node)).filter(([, size]) => size !== 0));
 }

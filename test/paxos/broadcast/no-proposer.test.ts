@@ -6,20 +6,23 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { type Process, Stage } from './stage.js';
 
-/** How many slots in a row this disk knows to be decided. */
+/** Returns the length of the decided prefix that is persisted on this disk. */
 const knownOn = ({ records }: Process): number =>
   Math.max(0, ...records.map((record) => (record.type === 'log-known' ? record.decided : 0)));
 
 const tableOn = ({ records }: Process): string =>
   JSON.stringify(records.findLast(({ type }) => type === 'log-members') ?? records.length);
 
-/** How many slots in a row it told. */
+/** Returns how many slots the learner has applied. */
 function toldBy({ machine }: Process): number {
   const told = machine?.dumpState?.().effects.find(({ type }) => type === 'snapshot');
   return told?.type === 'snapshot' ? told.decree : 0;
 }
 
-/** Two proposers, one of them started twice, in a network that loses half of what is said; acceptors come and go. */
+/**
+ * Plays a random history with two proposers, one of them started twice, heavy loss, and restarts. Then stops the
+ * proposers, restarts the acceptors, and starts a new learner.
+ */
 function playPast(seed: number) {
   const random = seededRandom(seed);
   const stage = new Stage();
@@ -54,7 +57,7 @@ function playPast(seed: number) {
 
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 60 : 300;
 
-test('a new learner tells what acceptors know, and as others told it', () => {
+test('a new learner applies all slots that acceptors know as decided, and agrees with the other', () => {
   const seen = { known: 0, lost: 0 };
   for (let seed = 1; seed <= seeds; seed++) {
     const { l1, l2, mayLoseOne, known } = playPast(seed);

@@ -24,12 +24,12 @@ import { strays, straysOf } from './strays.js';
 const both = [learner(1), learner(2)];
 const seedsMax = 60;
 
-/** Throws where something is wrong. */
+/** A run that exposes a bug. It throws if a check fails. */
 type Show = (options: ClusterOptions & { readonly seed: number }) => void;
 
 const lost = (types: FaultRule['types'], lossRatio: number): FaultRule => ({ ...noFault, types, lossRatio });
 
-/** Leaders come and go while slots are accepted here and there. */
+/** Kills and restarts the proposers in turn, while slots are accepted by only some acceptors. */
 const unsteady =
   (rules: readonly FaultRule[], more: ClusterOptions = {}): Show =>
   (options) => {
@@ -49,8 +49,8 @@ const unsteady =
 const patchy = unsteady([lost(['slot-accept', 'broadcast-accepted', 'heartbeat'], 0.5)]);
 
 /**
- * In slot 0 acceptor 1 alone accepted the value of the first leader; then the second one, which did not hear of it, got
- * another decided through acceptors 2 and 3.
+ * Only acceptor 1 accepts the first leader's value in slot 0. The second leader receives no promise from acceptor 1,
+ * and gets another value decided by acceptors 2 and 3.
  */
 function startSplit(options: ClusterOptions, more: readonly FaultRule[]): Cluster {
   const cluster = startCluster({ count: 0, ...options });
@@ -73,7 +73,7 @@ function startSplit(options: ClusterOptions, more: readonly FaultRule[]): Cluste
   return cluster;
 }
 
-/** The third leader hears of both values, and nobody knows which of them was decided. */
+/** The third leader receives both values in promises, and no acceptor knows which one was decided. */
 const twoReports: Show = (options) => {
   const cluster = startSplit(options, [lost(['heartbeat'], 1)]);
   cluster.world.act({ type: 'kill', node: proposer(2) });
@@ -82,7 +82,7 @@ const twoReports: Show = (options) => {
   runFor(cluster, 2_000);
 };
 
-/** The leader's word on what is decided reaches acceptor 1, which tells a learner that comes late. */
+/** Acceptor 1 learns from the leader that the slot is decided, and then answers the catch-up of a late learner. */
 const lateWord: Show = (options) => {
   const cluster = startSplit(options, []);
   runFor(cluster, 200);
@@ -91,7 +91,7 @@ const lateWord: Show = (options) => {
   runFor(cluster, 1_000);
 };
 
-/** What two acceptors accepted one of them forgets, and the other is out of reach. */
+/** Two acceptors accept a value. Then one loses its disk, and the other is killed. */
 const forgetful: Show = (options) => {
   const cluster = startCluster({ count: 10, afterMs: 600, ...options });
   const { world, opinion } = cluster;
@@ -106,7 +106,7 @@ const forgetful: Show = (options) => {
   runFor(cluster, 3_000);
 };
 
-/** Datagrams of an earlier run, or of one that used the same ballots, come between. */
+/** Injects datagrams of an earlier run, or forged datagrams with the ballots of this run. */
 const mixed =
   (forge: ((seed: number) => readonly Message[]) | null): Show =>
   (options) => {
@@ -132,7 +132,7 @@ const plain: Show = (options) => {
   runToLearned(startCluster({ count: 0, values: ['one', 'one', 'two'], ...options }), both);
 };
 
-/** With a seed that shows it; where timing has changed since, one soon after does. */
+/** Each bug, a run that exposes it, and the first seed to try. If timing has changed, a later seed exposes it. */
 const shows: readonly (readonly [BugName, Show, number])[] = [
   ['proposes-over-reports', patchy, 1],
   ['adopts-lowest-pvalue', twoReports, 1],
@@ -154,7 +154,7 @@ const shows: readonly (readonly [BugName, Show, number])[] = [
   ['tells-each-value-once', plain, 1],
 ];
 
-describe('is seen', () => {
+describe('the check catches the bug', () => {
   test.each(shows)('%s', (name, show, first) => {
     const bugs = new Set([name]);
     let shown: number | null = null;

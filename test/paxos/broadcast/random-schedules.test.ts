@@ -8,7 +8,7 @@ import { runSchedule } from './broadcast-schedule.js';
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 20 : 2_000;
 const first = Number(process.env.PAXOS_TUI_FIRST ?? 0);
 
-test('all is learned once, in one order, whatever happened', () => {
+test('every value is learned once and in one order, under any random schedule', () => {
   const failed: string[] = [];
   let slowest = 0;
   for (let seed = first; seed < first + seeds; seed++) {

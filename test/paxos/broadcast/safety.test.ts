@@ -14,7 +14,7 @@ function castOf(stage: Stage) {
 }
 type Cast = ReturnType<typeof castOf>;
 
-/** So long that acceptors hear no leader any more, and that a proposer seizes the chance. */
+/** Fires timers until the acceptors consider the leader lost and `next` campaigns. */
 function letLead({ stage }: Cast, next: Process, ...acceptors: readonly Process[]): void {
   stage.among([[next, ...acceptors]]);
   for (const acceptor of acceptors) stage.expire(acceptor, 'acceptor-status', 6);
@@ -29,7 +29,7 @@ function startTwice(cast: Cast): void {
   stage.among([everybody], ({ type }) => type !== 'slot-prepare');
   for (const proposer of [p1, twin]) stage.expire(proposer, 'acceptor-probe', 4);
   stage.expire(l1, 'learn');
-  // Whatever is promised both of them hear.
+  // Both processes receive every promise.
   stage.among([everybody], ({ type }, from, to) => type !== 'slot-prepare' || (from === p1 && to === a1));
   stage.expire(p1, 'lead');
   stage.among([everybody], ({ type }, from, to) => type !== 'slot-prepare' || (from === twin && to !== a1));
@@ -43,9 +43,9 @@ function startTwice(cast: Cast): void {
 }
 
 /**
- * Proposer 2 leads a run in which acceptors 1 and 2 lose their disks. They found another one with proposer 1, and
- * decide y there. Acceptor 3 is still of the old run and was never asked for its promise: when proposer 2 asks it, the
- * others hear that as well.
+ * Proposer 2 leads a run in which acceptors 1 and 2 lose their disks. They form a new run with proposer 1, and decide y
+ * there. Acceptor 3 still belongs to the old run and has not received a prepare yet. When proposer 2 resends the
+ * prepare for it, acceptor 1 receives that multicast too.
  */
 function outliveItsRun(cast: Cast): void {
   const { stage, p1, p2, a1, a2, a3, l1 } = cast;
@@ -68,8 +68,9 @@ function outliveItsRun(cast: Cast): void {
 }
 
 /**
- * Proposer 1 leads with the promises of acceptors 1 and 2, and x reaches acceptor 1. It starts again on its disk,
- * and while acceptor 3 hears only then that 2 got a seat, 2 tells of 1.p1: so early that nobody knows of its seat yet.
+ * Proposer 1 leads with the promises of acceptors 1 and 2, and x reaches only acceptor 1. Then proposer 1 restarts.
+ * Acceptor 3 learns only now that acceptor 2 is a member. So acceptor 2 reports ballot 1.p1 before the restarted
+ * proposer knows it as a member.
  */
 function startAgain(cast: Cast): void {
   const { stage, p1, p2, a1, a3, a2, l1, l2 } = cast;
@@ -94,7 +95,7 @@ function startAgain(cast: Cast): void {
   stage.expire(p1, 'lead');
   stage.expire(l1, 'learn');
   stage.submit(p1, 'y');
-  // Acceptor 1 hears that what it accepted at 1.p1 is decided, and tells a learner that comes late.
+  // Acceptor 1 learns that its slot at ballot 1.p1 is decided, and sends its value to a late learner.
   stage.start(a1, l2);
   stage.among(
     [
@@ -109,8 +110,8 @@ function startAgain(cast: Cast): void {
 }
 
 /**
- * Acceptors 1 and 2 are told with a value for slot 1 that slot 0 is decided, and tell proposer 2, which leaves slot 0
- * alone. They start again on their disks.
+ * The accept for slot 1 informs acceptors 1 and 2 that slot 0 is decided. They report that to proposer 2, which
+ * therefore skips slot 0. Then both acceptors restart from their disks.
  */
 function forget(cast: Cast): void {
   const { stage, p1, p2, a1, a2, a3, l1 } = cast;
@@ -136,8 +137,8 @@ function forget(cast: Cast): void {
 }
 
 /**
- * Acceptor 3 accepts x in a run with 1, and 1 loses its disk. With 2 it founds another run, and they decide y. Then all
- * acceptors start again, and proposer 2, which knows nothing, hears what each of them has written down.
+ * Acceptor 3 accepts x in a run with acceptor 1, which then loses its disk. Acceptors 1 and 2 form a new run and decide
+ * y. Then all acceptors restart, and a restarted proposer 2 receives the persisted configurations of both runs.
  */
 function minglesRuns(cast: Cast): void {
   const { stage, p1, p2, a1, a2, a3, l1, l2 } = cast;
@@ -166,11 +167,11 @@ function minglesRuns(cast: Cast): void {
 const twoValues = /^two values in slot 0: /;
 
 test.each<readonly [string, BroadcastBugName, (cast: Cast) => void, readonly string[]]>([
-  ['a promise is given to one process', 'counts-twins-promises', startTwice, ['y']],
-  ['a proposer that outlived its run is not heeded', 'heeds-unseated-proposers', outliveItsRun, ['y']],
-  ['a ballot is not used again', 'reuses-round-of-unseated', startAgain, ['y']],
-  ['two runs never share a table', 'unites-runs', minglesRuns, ['y']],
-])('%s, or two values are known: %s', (_rule, quirk, play, told) => {
+  ['a promise counts for one process only', 'counts-twins-promises', startTwice, ['y']],
+  ['acceptors ignore a proposer of an earlier run', 'heeds-unseated-proposers', outliveItsRun, ['y']],
+  ['a ballot is never reused', 'reuses-round-of-unseated', startAgain, ['y']],
+  ['two runs never share a configuration', 'unites-runs', minglesRuns, ['y']],
+])('%s; two values are decided with the bug %s', (_rule, quirk, play, told) => {
   const playWith = (bugs: Bugs): readonly string[] => {
     const cast = castOf(new Stage({ bugs }));
     play(cast);
@@ -180,7 +181,7 @@ test.each<readonly [string, BroadcastBugName, (cast: Cast) => void, readonly str
   expect(playWith(new Set())).toEqual(told);
 });
 
-test('what an acceptor says it knows is on its disk, or a slot is lost for ever: tells-unwritten-knowledge', () => {
+test('an acceptor persists a decision before reporting it; tells-unwritten-knowledge loses a slot', () => {
   const toldWith = (bugs: Bugs): readonly string[] => {
     const cast = castOf(new Stage({ bugs }));
     forget(cast);
@@ -190,7 +191,7 @@ test('what an acceptor says it knows is on its disk, or a slot is lost for ever:
   expect(toldWith(new Set())).toEqual(['x', 'y']);
 });
 
-test('a second acceptor of the same number does not hide what the one with the seat says', () => {
+test('a second acceptor with the same id does not hide the replies of the real member', () => {
   const stage = new Stage();
   const [p1, p2] = [1, 2].map((id) => stage.process('proposers', id)) as [Process, Process];
   const [a1, twin, a2, a3] = [1, 1, 2, 3].map((id) => stage.process('acceptors', id)) as Four;
@@ -200,7 +201,7 @@ test('a second acceptor of the same number does not hide what the one with the s
   stage.expire(p1, 'acceptor-probe', 3);
   stage.expire(l1, 'learn');
   stage.submit(p1, 'x');
-  // With acceptor 2 gone, both others are needed, and the twin speaks after the one and before the other.
+  // With acceptor 2 stopped, a quorum needs acceptors 1 and 3. The twin replies after 1 and before 3.
   stage.stop(p1, a2);
   stage.start(p2, twin);
   stage.among([[p2, a1, twin, a3, l1]]);

@@ -25,7 +25,7 @@ const seats = {
   quorums: majorityQuorums(3),
 };
 
-/** An acceptor that both of them called to the roll. */
+/** Creates an acceptor that has received a probe from both processes. Returns a function that sends it a message. */
 function createStand(recovered: readonly PersistRecord[] = []) {
   const multicast = {
     groups: { clients: group, proposers: group, acceptors: group, learners: group },
@@ -73,7 +73,7 @@ const p2a = (round: number, value: string): Message => ({
 const answers = (effects: readonly Effect[]): readonly string[] =>
   effects.flatMap((effect) => (effect.type === 'send' ? [effect.message.type] : []));
 
-test('a ballot that was promised to the one is neither promised to nor accepted from the other', () => {
+test('a ballot promised to one process is neither promised to nor accepted from the other', () => {
   const hear = createStand();
   expect(answers(hear('one', p1a(1)))).toEqual(['slot-promise']);
   expect(answers(hear('other', p1a(1)))).toEqual([]);
@@ -81,33 +81,33 @@ test('a ballot that was promised to the one is neither promised to nor accepted 
   expect(answers(hear('one', p2a(1, 'a')))).toEqual(['broadcast-accepted', 'broadcast-accepted']);
 });
 
-test('nor is one that was accepted from the one, in a slot that is still free', () => {
+test('a ballot accepted from one process is not accepted from the other, even in a free slot', () => {
   const hear = createStand();
   hear('one', p1a(1));
   expect(answers(hear('one', p2a(1, 'a')))).toEqual(['broadcast-accepted', 'broadcast-accepted']);
   expect(answers(hear('other', { ...p2a(1, 'b'), first: decreeNumber(1) } as Message))).toEqual([]);
 });
 
-test('it still holds when the acceptor starts again on its disk', () => {
+test('the promise still belongs to one process after the acceptor restarts from its disk', () => {
   const hear = createStand([{ type: 'log-promised', ballot: ballotOf(1), to: 'one' }]);
   expect(answers(hear('other', p1a(1)))).toEqual([]);
   expect(answers(hear('one', p1a(1)))).toEqual(['slot-promise']);
 });
 
-test('a promise on a disk of version 0.1.0, which does not say whose it is, is nobody’s', () => {
+test('a promise on a disk of version 0.1.0 names no process, so its ballot is not promised again', () => {
   const hear = createStand([{ type: 'log-promised', ballot: ballotOf(1) }]);
   expect(answers(hear('one', p1a(1)))).toEqual([]);
   expect(answers(hear('one', p1a(2)))).toEqual(['slot-promise']);
 });
 
-test('a proposer of version 0.1.0 gets no promise, since it does not say which run it is of', () => {
+test('a proposer of version 0.1.0 gets no promise, since its prepare has no configuration', () => {
   const effects = createStand()('one', { type: 'slot-prepare', ballot: ballotOf(1), from: zero });
   expect(effects).toMatchObject([
     { type: 'ignored', reason: expect.stringContaining('a prepare without a configuration') },
   ]);
 });
 
-test('a higher ballot of the other is heeded', () => {
+test('a higher ballot of the other process gets a promise and pre-empts the first', () => {
   const hear = createStand();
   hear('one', p1a(1));
   expect(answers(hear('other', p1a(2)))).toEqual(['slot-promise']);

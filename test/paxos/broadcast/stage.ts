@@ -14,17 +14,17 @@ import type { LogSettings } from '../../../src/paxos/log-settings.js';
 import { type Bugs, noBugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 
-/** One that can be started. Two of them may have the same number. */
+/** A process that can be started. Two processes may have the same node id. */
 export type Process = {
   readonly name: string;
   readonly node: NodeId;
-  /** Null while it does not run. */
+  /** Null while the process is not running. */
   machine: Machine | null;
   disk: string;
   records: PersistRecord[];
   timers: Timer[];
   incarnation: number;
-  /** What it told, if it is a learner. */
+  /** The lines that the process has printed, if it is a learner. */
   lines: string[];
 };
 
@@ -41,7 +41,7 @@ export class Stage {
   readonly #acceptorsMax: number;
   readonly #processes: Process[] = [];
   readonly #underWay: Delivery[] = [];
-  /** What was said to be decided, and by whom. */
+  /** The decided value of each slot, and the process that first reported it. */
   readonly #decided = new Map<number, { readonly value: string; readonly by: string }>();
   #groups: readonly (readonly Process[])[] = [];
   #passes = anything;
@@ -52,7 +52,7 @@ export class Stage {
     this.#acceptorsMax = acceptorsMax;
   }
 
-  /** Not started yet. A second one of the same number has a name of its own. */
+  /** Creates a process without starting it. A second process with the same id gets a prime in its name, such as p1'. */
   process(role: GroupName, id: number): Process {
     const node = nodeInGroup(role, id);
     const twins = this.#processes.filter((known) => known.node === node).length;
@@ -75,19 +75,19 @@ export class Stage {
     this.start(...processes);
   }
 
-  /** It comes back with nothing. */
+  /** Restarts the processes with empty disks. */
   wipe(...processes: readonly Process[]): void {
     for (const process of processes) Object.assign(process, { disk: '', records: [] });
     this.restart(...processes);
   }
 
-  /** From now on only those of one of these groups hear each other, and only what `passes`. */
+  /** From now on, a message is delivered only within one of these groups, and only if `passes` accepts it. */
   among(groups: readonly (readonly Process[])[], passes: Passes = anything): void {
     this.#groups = groups;
     this.#passes = passes;
   }
 
-  /** Its timer runs out, so often, and each time all that follows is delivered. */
+  /** Fires a timer of the process up to `times` times. Delivers all resulting messages after each time. */
   expire(process: Process, type: BroadcastTimer['type'], times = 1): void {
     for (let left = times; left > 0; left--) {
       const at = process.timers.findIndex((timer) => timer.type === type);
@@ -98,7 +98,7 @@ export class Stage {
     }
   }
 
-  /** Clients say these to a proposer, one after the other, before anything follows from it. */
+  /** Submits all values to a proposer, each from a new session. Only then delivers the resulting messages. */
   submit(proposer: Process, ...values: readonly string[]): void {
     for (const operation of values) {
       const session = ++this.#numbers;
@@ -109,7 +109,7 @@ export class Stage {
     this.#settle();
   }
 
-  /** Throws where somebody knows another value. */
+  /** Records a decision. Throws if another value was reported for the slot before. */
   #decide(slot: number, value: string, by: string): void {
     const known = this.#decided.get(slot);
     if (known === undefined) this.#decided.set(slot, { value, by });

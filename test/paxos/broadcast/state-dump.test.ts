@@ -33,7 +33,7 @@ const entry = (round: number, value: string, changes: Partial<SlotState> = {}): 
   ...changes,
 });
 
-test('an acceptor holds its votes at their ballots, decisions that it was told, its promise and its table', () => {
+test('the dump of an acceptor restores its votes, learned decisions, promise and configuration', () => {
   const acceptor = fresh();
   acceptor.promised = ballot(7);
   acceptor.persistedConfiguration = {
@@ -77,6 +77,6 @@ test('an acceptor holds its votes at their ballots, decisions that it was told, 
   });
 });
 
-test('a fresh acceptor holds nothing', () => {
+test('the dump of a new acceptor is empty', () => {
   expect(dumpAcceptorState(fresh())).toEqual({ recovered: [], effects: [] });
 });

@@ -8,8 +8,8 @@ import { type Cluster, learner, proposer, runFor, runToLearned, startCluster } f
 type Stray = { readonly to: NodeId; readonly input: Input & { type: 'message' } };
 
 /**
- * Everything that anyone heard in a run of its own, with two leaders; but no values of clients, who do not know which
- * run they speak to.
+ * Returns all messages that nodes received in a separate run with two successive leaders. Submissions are left out,
+ * since clients do not know which run they send to.
  */
 export function straysOf(seed: number): readonly Stray[] {
   const cluster = startCluster({ seed: seed + 1_000, count: 40, log: { window: 4 } });
@@ -24,7 +24,7 @@ export function straysOf(seed: number): readonly Stray[] {
 
 const straysMax = 1_500;
 
-/** Some of them, in any order, over the first one and a half seconds. */
+/** Delivers a random sample of the messages, in random order, during the first 1.5 seconds. */
 export function strays({ world }: Cluster, all: readonly Stray[], seed: number): void {
   const random = seededRandom(hashNumbers(seed, 0x07e1));
   for (let index = 0; index < straysMax; index++) {

@@ -12,13 +12,13 @@ test('the bytes of a text are its UTF-8', () => {
   );
 });
 
-test('whatever is no UTF-8 is shown byte for byte, and the rest as it is', () => {
+test('invalid UTF-8 is shown byte for byte, and the valid parts are decoded', () => {
   expect(textOfBytes('a\xff\xc3\xb6\xc3')).toBe('a\xffö\xc3');
   expect(textOfBytes('\xed\xa0\x80')).toBe('\xed\xa0\x80');
   expect(textOfBytes('\xc0\xaf')).toBe('\xc0\xaf');
 });
 
-test('any bytes are shown without fail', () => {
+test('any bytes can be shown, and valid UTF-8 is decoded as Node decodes it', () => {
   fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const shown = textOfBytes(Buffer.from(bytes).toString('latin1'));
