@@ -21,7 +21,7 @@ describe('a preset, for editors', () => {
     await expect(textOf(schema, 'src/preset/shape.ts')).toMatchFileSnapshot(fileOf('preset'));
   });
 
-  test('every option is described in words', () => {
+  test('every option has a description', () => {
     expect(keysWithoutDescription(schema)).toEqual([]);
     expect(keysWithoutDescription({ properties: { odd: { type: 'string' } } })).toEqual(['odd']);
   });

@@ -1,8 +1,9 @@
+/** `parseCommands` parses a batch into columns. They must contain the same commands that `commandsOf` returns. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, commandsOf, formatCommand, parseCommands } from '../../src/paxos/command.js';
 
-/** What the columns say, taken together again. */
+/** Parses the text into columns, and converts the columns back into commands. */
 function commandsIn(text: string): readonly Command[] | null {
   const row = parseCommands(text);
   if (row === null) return null;
@@ -18,7 +19,7 @@ const uint = fc.integer({ min: 0, max: 0xffff_fffe });
 const command = fc
   .record({ session: uint, acknowledgedUpTo: uint, operation: fc.string({ maxLength: 5 }) })
   .map((drawn) => formatCommand({ ...drawn, sequence: drawn.acknowledgedUpTo + 1 }));
-/** Batches, and texts that are cut short or are none. */
+/** Valid batches, truncated batches, and the empty text. */
 const text = fc.oneof(
   fc.array(command, { maxLength: 60 }).map((commands) => commands.join('')),
   fc
@@ -27,7 +28,7 @@ const text = fc.oneof(
   fc.constant(''),
 );
 
-test('a row holds what the text holds, the first time and later', () => {
+test('parseCommands() agrees with commandsOf(), also for a text that it has parsed before', () => {
   fc.assert(
     fc.property(fc.array(text, { maxLength: 20 }), fc.nat(), (texts, first) => {
       for (const each of [...texts, '', ...texts.slice(first % 20)]) expect(commandsIn(each)).toEqual(commandsOf(each));

@@ -30,19 +30,19 @@ const proposal = (first: number, values: readonly string[], decided: number): Lo
   ...{ type: 'slot-accept', ballot, first: slot(first), values, decided: slot(decided) },
 });
 
-/** The steps as they are afterwards. */
+/** Returns the steps after their messages are joined. */
 function joined(...steps: Effect[][]): readonly Effect[][] {
   joinSends(steps);
   return steps;
 }
 
-describe('of several steps', () => {
-  test('votes for slots in a row become one vote, where the last of them stood', () => {
+describe('joining the messages of several steps', () => {
+  test('votes for consecutive slots become one vote, which the last of the steps sends', () => {
     const steps = joined([timer, send([leader], vote(4))], [send([leader], vote(5, 2)), timer]);
     expect(steps).toEqual([[timer], [send([leader], vote(4, 3)), timer]]);
   });
 
-  test('votes of other ballots, for other slots and to others stay apart', () => {
+  test('votes are not joined if their ballots or receivers differ, or their slots are not consecutive', () => {
     const steps = (): Effect[][] => [
       [send([leader], vote(4))],
       [send([leader], vote(5, 1, 2))],
@@ -52,13 +52,13 @@ describe('of several steps', () => {
     expect(joined(...steps())).toEqual(steps());
   });
 
-  test('proposals in a row become one, with the latest word on what is decided', () => {
+  test('proposals for consecutive slots become one, with the latest value of `decided`', () => {
     const to = [leader, follower];
     const steps = joined([send(to, proposal(4, ['a'], 2))], [send([...to], proposal(5, ['b', 'c'], 4))]);
     expect(steps).toEqual([[], [send(to, proposal(4, ['a', 'b', 'c'], 4))]]);
   });
 
-  test('proposals are joined as far as a datagram carries them, whatever their characters are', () => {
+  test('proposals are joined only while they fit in a datagram, also with multi-byte characters', () => {
     const to = [leader, follower];
     const joinedOf = (values: readonly string[]): number[] => {
       const steps = joined(...values.map((value, index) => [send(to, proposal(index, [value], 0))]));
@@ -71,7 +71,7 @@ describe('of several steps', () => {
     expect(joinedOf(long('€'))).toEqual([1, 1, 1, 1, 1]);
   });
 
-  test('between hosts messages are joined as far as one frame carries them, since a lost frame loses all', () => {
+  test('between hosts, joined messages fit in one IP fragment, because a lost fragment loses the datagram', () => {
     const to = [leader, follower];
     const values = Array.from({ length: 40 }, (_, index) => `${index}`.padEnd(100, 'x'));
     const steps: Effect[][] = values.map((value, index) => [send(to, proposal(index, [value], 0))]);
@@ -86,7 +86,7 @@ describe('of several steps', () => {
     expect(long.flat()).toHaveLength(2);
   });
 
-  test('commands and answers of one session are joined as far as a message carries them', () => {
+  test('requests and replies of one session are joined only while they fit in a message', () => {
     const long = formatCommand({
       session: 9,
       sequence: 1,

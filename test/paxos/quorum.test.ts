@@ -1,3 +1,4 @@
+/** Basic definitions: majority quorums, the order of ballots, the cluster layout and its digest, and timer backoff. */
 import { describe, expect, test } from 'vitest';
 import { compareBallots, formatBallot, nodeId } from '../../src/paxos/ballot.js';
 import { allNodes, consensusNodes, layoutDigest, labelOf, rolesOf } from '../../src/paxos/configuration.js';
@@ -6,13 +7,13 @@ import { majorityQuorums } from '../../src/paxos/quorum.js';
 import { delayRangeOf } from '../../src/paxos/timing.js';
 import { singleDecreeTimerWaits } from '../../src/paxos/single/timing.js';
 
-test.each([1, 2, 3, 4, 5, 6, 7])('two majorities of %i acceptors meet, and a smaller set would not do', (acceptors) => {
+test.each([1, 2, 3, 4, 5, 6, 7])('two majorities of %i acceptors overlap, and smaller sets need not', (acceptors) => {
   const { phase1, phase2 } = majorityQuorums(acceptors);
   expect(phase1 + phase2).toBeGreaterThan(acceptors);
   expect(2 * (phase1 - 1)).toBeLessThanOrEqual(acceptors);
 });
 
-test('nobody to ask is no quorum', () => {
+test('majorityQuorums() throws for zero acceptors', () => {
   expect(() => majorityQuorums(0)).toThrow('a quorum of 0 acceptors');
 });
 
@@ -34,20 +35,20 @@ const configuration = {
   clients: [nodeId(4)],
 };
 
-test('a node may hold several seats and is one node of the ring', () => {
+test('a node may have several roles, and appears once in the ring', () => {
   expect(rolesOf(configuration, nodeId(2))).toEqual(['acceptor', 'learner']);
   expect(consensusNodes(configuration)).toEqual([0, 1, 2, 3]);
   expect(allNodes(configuration)).toEqual([0, 1, 2, 3, 4]);
   expect([0, 1, 2, 3, 4].map((node) => labelOf(configuration, nodeId(node)))).toEqual(['p0', 'a1', 'n2', 'l3', 'c4']);
 });
 
-test('another seat is another digest', () => {
+test('the layout digest changes if a node has other roles', () => {
   const moved = { ...configuration, acceptors: [nodeId(1)], learners: [nodeId(2), nodeId(3)] };
   expect(layoutDigest(moved)).not.toBe(layoutDigest(configuration));
   expect(layoutDigest({ ...configuration })).toBe(layoutDigest(configuration));
 });
 
-describe('of a log', () => {
+describe('the layout digest of a log', () => {
   const log: LogSettings = {
     ...{ members: [nodeId(0), nodeId(1), nodeId(2)], joiners: [], quorums: { phase1: 2, phase2: 2 }, app: 'kv' },
     ...{ window: 32, batchMax: 64, snapshotEvery: 1000, skipSlot: null },
@@ -55,7 +56,7 @@ describe('of a log', () => {
   const digestWith = (change: Partial<LogSettings>): number =>
     layoutDigest({ proposers: [], acceptors: [], learners: [], clients: [], log: { ...log, ...change } });
 
-  test('the digest is the one of version 0.1.0, whatever each node tunes for itself', () => {
+  test('equals that of version 0.1.0, and ignores settings that may differ between nodes', () => {
     expect(digestWith({})).toBe(2264200554);
     expect(digestWith({ batchMax: 1, snapshotEvery: 7 })).toBe(2264200554);
   });
@@ -64,14 +65,14 @@ describe('of a log', () => {
     { members: [nodeId(0), nodeId(1)] },
     { quorums: { phase1: 3, phase2: 1 } },
     { app: 'chat' },
-    // From when on a change of the members counts.
+    // The window determines the slot at which a membership change takes effect.
     { window: 33 },
-  ])('but not with %j, which all must have alike', (change) => {
+  ])('changes with %j, which must be equal on all nodes', (change) => {
     expect(digestWith(change)).not.toBe(digestWith({}));
   });
 });
 
-test('waits grow with each attempt up to their ceiling', () => {
+test('timer delays grow with each attempt, up to their maximum', () => {
   const ranges = [0, 1, 2, 3, 20].map((attempt) => delayRangeOf(singleDecreeTimerWaits.phaseResend, attempt));
   expect(ranges).toEqual([
     { minMs: 80, maxMs: 120 },

@@ -6,7 +6,7 @@ import { addRange, containsRange, contiguousUpTo } from '../../src/paxos/ranges.
 const numberMax = 24;
 const row = fc.tuple(fc.integer({ min: 1, max: numberMax }), fc.integer({ min: 0, max: 5 }));
 
-test('a set of ranges holds what a set of numbers holds, in the shortest form', () => {
+test('a set of ranges contains the same numbers as a Set, and merges adjacent ranges', () => {
   fc.assert(
     fc.property(fc.array(row, { maxLength: 12 }), (rows) => {
       const ranges: number[] = [];
@@ -27,7 +27,7 @@ test('a set of ranges holds what a set of numbers holds, in the shortest form', 
         expect(contiguousUpTo(ranges)).toBe(mark);
         for (let at = 1; at < ranges.length; at++) {
           const isEndOfRange = at % 2 === 1;
-          const least = (ranges[at - 1] ?? 0) + (isEndOfRange ? 0 : 2); // Adjacent ranges are one.
+          const least = (ranges[at - 1] ?? 0) + (isEndOfRange ? 0 : 2); // Adjacent ranges are merged.
           expect(ranges[at]).toBeGreaterThanOrEqual(least);
         }
       }

@@ -27,17 +27,17 @@ const preset = (text: string, ...overrides: string[]) =>
 const byHand = (text: string, toleratedFailures: number | null) =>
   written(text, (file) => loadStandaloneCluster(file, { toleratedFailures, app: 'chat', skipSlot: null }));
 
-describe('a configuration file is opened as replicas of a chat on its ports, with a client that waits', () => {
+describe('a config.txt is loaded as chat replicas on the listed ports, with one idle client', () => {
   test.each([
     ['as it is', config],
     ['with carriage returns', config.replaceAll('\n', '\r\n')],
     ['with 127.0.0.1', config.replaceAll('localhost', '127.0.0.1')],
-    ['with blank lines and remarks', `# mine\n\n${config.replace('21001', '21001 # the second')}\n\n`],
+    ['with blank lines and comments', `# mine\n\n${config.replace('21001', '21001 # the second')}\n\n`],
     ['without a last newline', config.trimEnd()],
     ['with a column of ids', '0 localhost 21000\n1 localhost 21001\n2 localhost 21002\n'],
-    ['with ids behind, in another order', 'localhost 21002 2\nlocalhost 21000 0\nlocalhost 21001 1\n'],
+    ['with ids in the last column, in another order', 'localhost 21002 2\nlocalhost 21000 0\nlocalhost 21001 1\n'],
     ['with colons', config.replaceAll(' ', ':')],
-    ['as a table saves it', config.replaceAll(' ', ',')],
+    ['with commas, as a spreadsheet saves it', config.replaceAll(' ', ',')],
   ])('%s', async (_, text) => {
     const result = await preset(text);
     expect(result).toMatchObject({
@@ -51,7 +51,7 @@ describe('a configuration file is opened as replicas of a chat on its ports, wit
     expect(result).not.toHaveProperty('preset.clients.0.workload');
   });
 
-  test('whatever its name is, and with options', async () => {
+  test('with any file name, and with overrides', async () => {
     const result = await written(
       config,
       (file) => loadPreset(file, { presetsFolder: folder, overrides: ['f=1', 'app=kv', 'skip-slot=0', 'clients=2'] }),
@@ -78,19 +78,19 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     ':3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines; add or remove lines, or use f = 1',
   ],
   [
-    'an even number',
+    'an even number of lines',
     `${config}localhost 21003`,
     1,
     ':4: expected 3 lines, one per replica (2f+1 with f = 1), found 4 lines',
   ],
   [
-    'an even number, whatever f',
+    'an even number of lines, without f',
     `${config}localhost 21003`,
     null,
     ':4: expected an odd number of lines (2f+1 replicas survive f failures), found 4 lines',
   ],
   ['a port twice', config.replace('21002', '21000'), 1, ':3: port 21000 is already taken by line 1'],
-  ['a port that is none', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
+  ['a port out of range', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
   [
     'a word too many',
     config.replace('21001', '21001 con'),
@@ -105,7 +105,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
   ],
   ['an id twice', '0 localhost 21000\n1 localhost 21001\n1 localhost 21002', 1, ':3: id 1 is already taken by line 2'],
   [
-    'an id in one line alone',
+    'an id in only one line',
     config.replace('localhost 21001', '1 localhost 21001'),
     1,
     ':2: only some lines have an id (compare line 1); give an id on every line or on none',
@@ -113,14 +113,14 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];
 
-describe('a mistake is told in one sentence with its line', () => {
+describe('a mistake is reported in one sentence with its line number', () => {
   test.each(refusals)('%s', async (_, text, f, reason) => {
     const refused = { ok: false, reason: `config.txt${reason}` };
     expect(await byHand(text, f)).toEqual(refused);
     expect(await preset(text, ...(f === null ? [] : [`f=${f}`]))).toEqual(refused);
   });
 
-  test('another machine, which takes a key', async () => {
+  test('a remote host, which needs a key', async () => {
     const text = config.replace('localhost 21001', 'example.org 21001');
     expect(await preset(text)).toEqual({
       ok: false,
@@ -154,7 +154,7 @@ describe('a mistake is told in one sentence with its line', () => {
     expect(await withKey(text.replaceAll('localhost', 'example.net'))).toMatchObject({ ok: true, cluster: { hosts } });
   });
 
-  test('nothing but remarks', async () => {
+  test('a file with only comments', async () => {
     const refused = { ok: false, reason: 'config.txt: expected a line such as "localhost 10000", found none' };
     expect(await byHand('# none\n', null)).toEqual(refused);
     expect(await preset('# none\n')).toEqual(refused);

@@ -19,8 +19,8 @@ function presetWith(faults: object) {
   return result.preset;
 }
 
-describe('what may happen to messages', () => {
-  test('reordering, bursts of losses and holding, beside loss, duplication and delay', () => {
+describe('message faults', () => {
+  test('rules can reorder messages, lose them in bursts, and hold them back', () => {
     const burst = { enter: '5%', leave: '25%' };
     const { rules } = presetWith({
       rules: [
@@ -38,7 +38,7 @@ describe('what may happen to messages', () => {
     ]);
   });
 
-  test('a partition from the start; none without it', () => {
+  test('a preset can start with a partition, and has none by default', () => {
     expect(
       presetWith({
         partition: [
@@ -124,33 +124,37 @@ test.each([
     },
     'a node can be in only one group',
   ],
-  ['a stranger in a group', { partition: [[0], [9]] }, 'partition[1][0]: expected a node from 0 to 6, found 9'],
+  ['an unknown node in a group', { partition: [[0], [9]] }, 'partition[1][0]: expected a node from 0 to 6, found 9'],
   [
-    'a burst without an end',
+    'a burst without "leave"',
     { rules: [{ burst: { enter: '5%' } }] },
     'rules[0].burst.leave: is missing; expected a ratio',
   ],
-  ['a cut without an end', { faults: [{ at: '1s', cut: { from: 0 } }] }, 'faults[0].cut.to: is missing'],
+  ['a cut without "to"', { faults: [{ at: '1s', cut: { from: 0 } }] }, 'faults[0].cut.to: is missing'],
   [
     'a cut of three nodes',
     { faults: [{ at: '1s', cut: '0 1 -> 3' }] },
     'faults[0].cut: expected a text such as 0 -> 3',
   ],
-  ['a cut to nobody, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'expected a node from 0'],
+  ['a cut to an unknown node, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'expected a node from 0'],
   [
-    'a crash at no point',
+    'an unknown crash point',
     { faults: [{ at: '1s', crash: 'a2 soon prepare' }] },
     'expected one of before-persist, torn-persist',
   ],
-  ['a cut to nobody', { faults: [{ at: '1s', cut: { from: 0, to: 8 } }] }, 'faults[0].cut.to: expected a node from 0'],
   [
-    'a liar that is not there',
+    'a cut to an unknown node',
+    { faults: [{ at: '1s', cut: { from: 0, to: 8 } }] },
+    'faults[0].cut.to: expected a node from 0',
+  ],
+  [
+    'a lying disk on an unknown node',
     { faults: [{ at: '1s', lie: 7 }] },
     'faults[0].lie: expected a node from 0 to 6, found 7',
   ],
-  ['healing denied', { faults: [{ at: '1s', heal: false }] }, 'faults[0].heal: expected true, found false'],
+  ['heal: false', { faults: [{ at: '1s', heal: false }] }, 'faults[0].heal: expected true, found false'],
   [
-    'two at once',
+    'a fault with two actions',
     { faults: [{ at: '1s', heal: true, lie: 2 }] },
     'faults[0]: a fault needs exactly one action: start, stop',
   ],

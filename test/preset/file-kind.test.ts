@@ -38,7 +38,7 @@ const libPaxosWords =
   'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for LibPaxos, another system; ' +
   'paxos-tui needs a config.txt with a line such as "localhost 8800" for each replica';
 
-describe('given as a preset', () => {
+describe('a file that is loaded as a preset', () => {
   test.each([
     ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     [
@@ -85,7 +85,7 @@ describe('given as a preset', () => {
   });
 });
 
-test('a folder is told with the file in it that describes a cluster', async () => {
+test('the error for a folder names the file in it that describes a cluster', async () => {
   const own = await mkdtemp(path.join(tmpdir(), 'paxos-tui-test-'));
   const said = async () => {
     const result = await preset(own);
@@ -100,7 +100,7 @@ test('a folder is told with the file in it that describes a cluster', async () =
   await rm(own, { recursive: true });
 });
 
-describe('given to nodes that are started by hand', () => {
+describe('a file that is given to nodes that are started by hand', () => {
   test.each([
     ['config.txt', replicas, config, 'taken'],
     ['paxos.conf', conf, groups, 'taken'],
@@ -130,7 +130,7 @@ describe('given to nodes that are started by hand', () => {
   });
 });
 
-describe('letters of an older code page', () => {
+describe('characters in a legacy encoding', () => {
   const mine = (value: string, remark = '') => `title: Zoë
 teaches: Something
 nodes: { proposers: 1, acceptors: 1, learners: 1 }
@@ -138,7 +138,7 @@ clients: [{ value: ${value} }] # ${remark}
 expect: { outcome: decided, within: 10s }
 `;
 
-  test('are not guessed where the run works with them', async () => {
+  test('are refused in values that the run uses', async () => {
     const reason = 'expected UTF-8, found "Zoë" in a legacy encoding: save the file as UTF-8';
     expect(await told('mine.yaml', Buffer.from(mine('Zoë'), 'latin1'), preset)).toBe(
       `mine.yaml:4: clients[0].value: ${reason}`,
@@ -154,7 +154,7 @@ python3 clidriver.py 3 Zoë 0
     expect(await told('run.sh', script, preset)).toBe('taken');
   });
 
-  test('do no harm in a remark or a title', async () => {
+  test('are accepted in a comment or a title', async () => {
     expect(await told('mine.yaml', Buffer.from(mine('Zoe', 'für Zoë'), 'latin1'), preset)).toBe('taken');
     const remark = Buffer.from('# für mich\n', 'latin1');
     expect(await told('mine.yaml', Buffer.concat([remark, Buffer.from(mine('Zoë'))]), preset)).toBe('taken');

@@ -18,7 +18,7 @@ const workloadsOf = (...clients: object[]): (Workload | undefined)[] =>
   presetOf({ f: 1, clients }).clients.map(({ workload }) => workload);
 
 describe('replicas', () => {
-  test('f makes 2f+1 of them; joiners and clients follow', () => {
+  test('f gives 2f+1 replicas; joining nodes and clients get the next ids', () => {
     const { configuration } = presetOf({ f: 2, nodes: { joiners: 1 }, clients: [{}, {}] });
     expect(configuration).toMatchObject({ proposers: [], acceptors: [], learners: [], clients: [6, 7] });
     expect(configuration.log).toMatchObject({ members: [0, 1, 2, 3, 4], joiners: [5] });
@@ -54,7 +54,7 @@ describe('replicas', () => {
     expect([trace, logFolder]).toEqual(['decisions', 'logs']);
   });
 
-  test('with quorums as a command that changes the members has them', () => {
+  test('with quorums written as in a membership change (4+2)', () => {
     const { configuration } = presetOf({ f: 2, log: { quorums: '4+2' } });
     expect(configuration.log?.quorums).toEqual({ phase1: 4, phase2: 2 });
   });
@@ -76,13 +76,13 @@ describe('clients', () => {
     expect(second).toMatchObject({ lanes: lanesOf(1) });
   });
 
-  test('what is no word of ours stays as it is written', () => {
+  test('a word with a dollar sign that is not a defined placeholder stays unchanged', () => {
     expect(workloadsOf({ lanes: [['say $keys cost $5, $key']] })).toMatchObject([
       { lanes: [['say $keys cost $5, $key']] },
     ]);
   });
 
-  test('pauses, a load, and one that waits for a user', () => {
+  test('a client can have lanes with pauses, a load, or no workload', () => {
     expect(
       workloadsOf(
         { lanes: [['get A']], pause: '0ms-200ms' },
@@ -109,7 +109,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'log: this setting is only for a cluster of replicas, but this cluster has separate proposers',
   ],
   [
-    'nobody',
+    'no number of replicas',
     { log: {} },
     'nodes.replicas: the number of replicas is missing; give it here, or set f (how many replicas may fail)',
   ],
@@ -119,30 +119,30 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3; change this number, or change or remove f',
   ],
   [
-    'too many in all',
+    'too many replicas and joining nodes in total',
     { nodes: { replicas: 60, joiners: 5 } },
     'nodes.joiners: expected at most 64 replicas, including those that join later, found 65',
   ],
   [
-    'quorums that need not meet',
+    'quorums that need not overlap',
     { f: 2, log: { quorums: { phase1: 3, phase2: 2 } } },
     'log.quorums: the quorums must overlap: expected phase1 + phase2 > 5, found 3 + 2',
   ],
   [
-    'quorums that are none',
+    'malformed quorums',
     { f: 1, log: { quorums: 'all' } },
     'log.quorums: expected the quorum sizes of phase 1 and phase 2, ' +
       'written as 4+2 or {phase1: 4, phase2: 2}, found "all"',
   ],
   [
-    'a quorum of more than all',
+    'a quorum larger than the cluster',
     { f: 1, log: { quorums: { phase1: 4, phase2: 1 } } },
     'log.quorums.phase1: expected at most 3 (the number of replicas), found 4',
   ],
   ['an unknown app', { f: 1, log: { app: 'kvs' } }, 'log.app: expected one of kv, chat, bank, register, found "kvs"'],
   ['a misspelt option', { f: 1, log: { skip: 3 } }, 'log.skip: unknown key (known: app, window, batch, '],
   [
-    'a slot that is none',
+    'a negative slot',
     { f: 1, log: { 'skip-slot': -1 } },
     'log.skip-slot: expected a whole number from 0 to 1000000000',
   ],
@@ -152,13 +152,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'clients[0]: a client can have "lanes" (operations that you list) or "load" (random operations), but not both',
   ],
   [
-    'a pause of nothing',
+    'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
     'clients[0]: the settings "keys", "times" and "pause" apply to the operations listed under "lanes", ' +
       'but this client has none',
   ],
   [
-    'a lane of nothing',
+    'an empty lane',
     { f: 1, clients: [{ lanes: [[]] }] },
     'clients[0].lanes[0]: expected at least one operation, found',
   ],
@@ -173,7 +173,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'clients[0].lanes[0][0]: expected an operation on one line, at most 15900 characters, found "a\\nb"',
   ],
   [
-    'operations behind the end of the session',
+    'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: end-session may be sent only once, as the last operation of its list, since ' +
       'a client cannot send operations after it ends its session',
@@ -199,14 +199,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
     'clients[0].load.reads: expected a whole percentage, found 0.005',
   ],
-  ['a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
+  ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [
     'an outcome of single decrees',
     { f: 1, expect: { outcome: 'decided', within: '1s' } },
     'expect.outcome: expected one of answered, found "decided"',
   ],
   [
-    'a fault of a stranger',
+    'a fault of an unknown node',
     { f: 1, clients: [{}], faults: [{ at: '1s', kill: 4 }] },
     'faults[0].kill: expected a node from 0 to 3',
   ],
@@ -233,7 +233,7 @@ async function stress(...overrides: string[]) {
 }
 
 describe('--set on the preset stress', () => {
-  test('f, in place of what the file says of its replicas', async () => {
+  test('f replaces the file’s number of replicas', async () => {
     expect((await stress('f=1')).configuration.log?.members).toEqual([0, 1, 2]);
     expect((await stress('nodes.replicas=4')).configuration.log?.members).toHaveLength(4);
     expect((await stress('nodes.replicas=4', 'f=1')).configuration.log?.members).toHaveLength(3);
@@ -245,7 +245,7 @@ describe('--set on the preset stress', () => {
     expect(preset.configuration.log).toMatchObject({ skipSlot: 3, app: 'kv' });
   });
 
-  test('clients: so many, each with what those of the file do, in turn', async () => {
+  test('clients=N creates N clients, which take the file’s workloads in turn', async () => {
     const { clients } = await stress('clients=3');
     const firstOf = (workload: Workload | undefined) => (workload?.type === 'lanes' ? workload.lanes[0]?.[0] : null);
     expect(clients.map(({ workload }) => firstOf(workload))).toEqual(
@@ -267,7 +267,7 @@ describe('--set on the preset stress', () => {
   });
 });
 
-test('so many clients of a preset of single decrees take turns, too', async () => {
+test('clients=N also repeats the file’s clients in a preset of single decrees', async () => {
   const result = await loadPreset('duel', { presetsFolder, overrides: ['clients=3'] });
   expect(result).toMatchObject({
     ok: true,

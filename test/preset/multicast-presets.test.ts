@@ -30,25 +30,25 @@ test.each([
   ['multicast-2-acceptors', 'c1 c2 p1 p2 a1 a2 l1 l2', 100, 0],
   ['multicast-1-acceptor', 'c1 c2 p1 p2 a1 l1 l2', 100, 0],
   ['multicast-10k', 'c1 c2 p1 p2 a1 a2 a3 l1 l2', 10_000, 0],
-])('%s has the nodes and values that the harness has', async (name, nodes, values, loss) => {
+])('%s has the same nodes and values as the course’s test harness', async (name, nodes, values, loss) => {
   const { clients, rules, configuration } = await preset(name);
   expect((await labels(name)).join(' ').split(' ').sort()).toEqual(nodes.split(' ').sort());
   expect(clients.map((client) => client.values?.count)).toEqual([values, values]);
   expect(rules.map(({ lossRatio }) => lossRatio)).toEqual(loss === 0 ? [] : [loss]);
-  // However many of the three run: two are a quorum.
+  // A quorum is always two, however many of the three acceptors run.
   expect(configuration.log?.quorums).toEqual({ phase1: 2, phase2: 2 });
   expect(configuration.multicast).toMatchObject({ interface: '127.0.0.1', timeToLive: 0, acceptorsMax: 3 });
 });
 
-test('a node that a planned event starts is not there before', async () => {
+test('a node that a planned event starts does not run before that event', async () => {
   const { events, ...late } = await preset('multicast-catch-up');
   expect(events.map(({ action }) => action.type)).toEqual(['start', 'start', 'start']);
   const expected = [nodeInGroup('clients', 1), nodeInGroup('learners', 2), nodeInGroup('clients', 2)];
   expect([...nodesStartedLater({ ...late, events })]).toEqual(expected);
 });
 
-describe('--set takes in short', () => {
-  test('values, seats, bounds and the interface', async () => {
+describe('--set accepts short names for', () => {
+  test('values, numbers of nodes, limits and the interface', async () => {
     const short = ['values=7', 'acceptors=5', 'clients=3', 'window=9', 'batch=4', 'interface=192.168.0.7', 'ttl=1'];
     const { configuration, clients } = await preset('multicast', ...short);
     expect(clients.map(({ values }) => values?.count)).toEqual([7, 7, 7]);
@@ -85,7 +85,7 @@ function load(text: string) {
   return read.ok ? checkPreset(read.uncheckedPreset, 'mine.yaml', 1) : read;
 }
 
-test('a file of one’s own: lines as values, groups as they stand, nodes by their labels', () => {
+test('a user’s file can list values, set the groups, and name nodes by their labels', () => {
   const result = load(good);
   if (!result.ok) throw new Error(result.reason);
   const { clients, configuration, events } = result.preset;
@@ -107,7 +107,7 @@ test('a file of one’s own: lines as values, groups as they stand, nodes by the
 describe('a mistake is refused in one sentence', () => {
   const cases: readonly [name: string, from: string, to: string, reason: string][] = [
     [
-      'a number of no role for a node',
+      'a node number that belongs to no role',
       'kill: a3',
       'kill: 20',
       '12: faults[0].kill: expected a node such as c1, p2, a3 or l1, found 20',
@@ -119,19 +119,19 @@ describe('a mistake is refused in one sentence', () => {
       '12: faults[0].kill: expected a node of this cluster, found a4',
     ],
     [
-      'a role that is none',
+      'an unknown role',
       '[a1, a2]',
       '[x1]',
       '13: faults[1].partition[1][0]: expected a node such as c1, p2, a3 or l1, found "x1"',
     ],
     [
-      'a start said twice',
+      'a node that is started twice',
       'kill: a3 }',
       'start: a3 }\n  - { at: 2s, start: a3 }',
       '13: faults[1].start: this node is already started by an earlier entry',
     ],
     [
-      'no group',
+      'an address that is not a multicast group',
       '239.0.0.1 5000',
       '10.0.0.1 5000',
       '10: transport.groups.clients: expected a group from 224.0.0.0 to 239.255.255.255',
@@ -150,7 +150,7 @@ describe('a mistake is refused in one sentence', () => {
     ],
     ['a log', 'clients:\n', 'f: 1\nclients:\n', '4: f: this setting works only with the udp transport'],
     [
-      'too few acceptors to come',
+      'acceptors-max below the number of acceptors',
       'transport:',
       'broadcast: { acceptors-max: 2 }\ntransport:',
       '8: broadcast.acceptors-max: expected at least 3 (the number of acceptors), found 2',
@@ -180,7 +180,7 @@ describe('a paxos.conf', () => {
     'learners 239.0.0.9 8100',
   ];
 
-  test('is a preset: its groups as they stand, and as many of each role as the course starts', () => {
+  test('is loaded as a preset with its groups, and with the course’s number of nodes for each role', () => {
     const read = readPaxosConfFile(lines.join('\n'), 'paxos.conf');
     const result = read.ok ? checkPreset(read.uncheckedPreset, 'paxos.conf', 1) : read;
     if (!result.ok) throw new Error(result.reason);
@@ -190,7 +190,7 @@ describe('a paxos.conf', () => {
     expect(recogniseFile('paxos.conf', lines.join('\n'))).toEqual({ kind: 'groups' });
   });
 
-  test('is refused with its line', () => {
+  test('with a mistake is refused with the line number', () => {
     const read = readPaxosConfFile(lines.join('\n').replace('6100', '66000'), 'paxos.conf');
     expect(read).toMatchObject({ ok: false, reason: expect.stringMatching(/^paxos\.conf:2: /) });
   });

@@ -30,7 +30,7 @@ describe('an override changes one option of the preset', () => {
     expect(preset).toMatchObject({ pace: 'slow', storage: 'memory', seed: 7, expect: { withinMs: 1500 } });
   });
 
-  test('a number of nodes moves the ids of all that follow', async () => {
+  test('changing a number of nodes shifts the ids of all later nodes', async () => {
     const { configuration } = await presetWith('nodes.acceptors=5');
     expect(configuration).toEqual({ proposers: [0, 1], acceptors: [2, 3, 4, 5, 6], learners: [7], clients: [8, 9] });
   });
@@ -40,7 +40,7 @@ describe('an override changes one option of the preset', () => {
     expect(clients.map(({ value }) => value)).toEqual(['007', null]);
   });
 
-  test('the last of two for one key holds', async () => {
+  test('the last of two overrides for the same key wins', async () => {
     expect((await presetWith('seed=1', 'seed=2')).seed).toBe(2);
   });
 
@@ -123,12 +123,12 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
 ];
 
-describe('an override that cannot be followed is refused in one sentence that names it', () => {
+describe('an invalid override is refused in one sentence that names it', () => {
   test.each(refusals)('%s', async (override, reason) => {
     expect(await load(override)).toEqual({ ok: false, reason });
   });
 
-  test('what is wrong because of two of them is blamed on the later one', async () => {
+  test('if two overrides set the same key, the error names the later one', async () => {
     expect(await load('seed=x', 'seed=y')).toEqual({
       ok: false,
       reason: '--set seed=y: seed: expected a whole number from 0 to 4294967295, found "y"',

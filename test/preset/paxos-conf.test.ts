@@ -23,12 +23,12 @@ describe('a file of the course is read', () => {
     ['in any order', conf.trimEnd().split('\n').reverse().join('\n'), plain],
     ['with one blank, or tabs', conf.replaceAll(/ +/g, ' ').replace(' 5000', '\t5000'), plain],
     ['with carriage returns', conf.replaceAll('\n', '\r\n'), plain],
-    ['with blank lines and remarks', `# mine\n\n${conf.replace('6000', '6000 # two')}\n  \n`, plain],
+    ['with blank lines and comments', `# mine\n\n${conf.replace('6000', '6000 # two')}\n  \n`, plain],
     ['with capitals', conf.toUpperCase().replace('PROPOSERS', 'Proposers'), plain],
-    ['with one of each', conf.replaceAll(/s( +)239/g, '$1239'), plain],
-    ['with signs between', conf.replaceAll(/ +(239.0.0.1) /g, '=$1:'), plain],
+    ['with role names in the singular', conf.replaceAll(/s( +)239/g, '$1239'), plain],
+    ['with "=" and ":" as separators', conf.replaceAll(/ +(239.0.0.1) /g, '=$1:'), plain],
     [
-      'with a role as it should be and another spelling of it',
+      'with a role in both the plural and the singular',
       `client 239.0.0.9 5000\n${conf}`,
       {
         ...plain,
@@ -56,7 +56,7 @@ describe('a file of the course is read', () => {
       },
     ],
     [
-      'with keys that mean nothing here',
+      'with unknown keys',
       `quorum 2\n${conf}time 3`,
       {
         ...plain,
@@ -77,7 +77,7 @@ const line = (lineNumber: number, change: (line: string) => string): string =>
     .map((each, index) => (index === lineNumber - 1 ? change(each) : each))
     .join('\n');
 
-describe('a file that cannot be used is refused with its place', () => {
+describe('an invalid file is refused with the line number', () => {
   test.each([
     ['', null, 'expected a line such as "clients 239.0.0.1 5000", found none'],
     [line(3, () => ''), null, 'expected a line such as "acceptors 239.0.0.1 7000", found none'],

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadPreset } from '../../src/preset/load.js';
 
-/** Line numbers of the refusals below count in here. */
+/** A valid script. The line numbers in the expected errors below refer to it. */
 const script = `#!/bin/bash
 # one of each
 pkill -f python
@@ -24,7 +24,7 @@ python3 condriver.py 2 &
 python3 clidriver.py 3 210 0 &
 `;
 
-/** As the script above writes it. */
+/** The hosts.txt that the script above writes. */
 const hosts = `PROPOSERS 1
 ACCEPTORS 1
 LEARNERS 1
@@ -64,7 +64,7 @@ const launches = script.slice(script.indexOf('python3'));
 const echoes = script.slice(0, script.indexOf('python3'));
 const sameCluster: readonly [what: string, name: string, text: string][] = [
   ['as it is', 'run.sh', script],
-  ['by its content', 'start', script],
+  ['recognised by its content', 'start', script],
   ['with carriage returns', 'run.sh', script.replaceAll('\n', '\r\n')],
   ['without a last newline', 'run.sh', script.trimEnd()],
   ['with single quotes', 'run.sh', script.replaceAll('"', "'")],
@@ -72,8 +72,8 @@ const sameCluster: readonly [what: string, name: string, text: string][] = [
   ['started in another order', 'run.sh', echoes + launches.trim().split('\n').toReversed().join('\n')],
   ['started before the hosts are written', 'run.sh', launches + echoes],
   ['with 127.0.0.1', 'run.sh', script.replaceAll('localhost', '127.0.0.1')],
-  ['with a quoted value and a remark', 'run.sh', script.replace('210 0 &', '"210" 0 & # the client')],
-  ['with a file that was begun anew', 'run.sh', `echo "PROPOSERS 9" > hosts.txt\n${script}`],
+  ['with a quoted value and a comment', 'run.sh', script.replace('210 0 &', '"210" 0 & # the client')],
+  ['with a hosts.txt that is overwritten', 'run.sh', `echo "PROPOSERS 9" > hosts.txt\n${script}`],
   ['without blanks around >', 'run.sh', script.replaceAll(' >> ', '>>').replace(' > ', '>')],
   [
     'with roles in small letters',
@@ -90,7 +90,7 @@ const sameCluster: readonly [what: string, name: string, text: string][] = [
   ['with options of Python', 'run.sh', script.replaceAll('python3 ', 'nohup /usr/bin/python3.11 -u ./')],
   ['with a variable of its own', 'run.sh', `PY="python3 "\nV=\${1:-210}\n${script.replace('210', '"$V"')}`],
   [
-    'with the arguments of older ones',
+    'with the extra arguments of older scripts',
     'run.sh',
     script.replace(/(condriver.py [01])/g, '$1 false').replace('condriver.py 2', 'condriver.py 2 true'),
   ],
@@ -128,7 +128,7 @@ describe('a run script is started as the same cluster', () => {
     expect(result).toMatchObject({ preset: { clients: [{ value: 'two words', proposerIndex: 45 }] } });
   });
 
-  test('options of it are set like those of a preset', async () => {
+  test('--set works as it does for a preset', async () => {
     const result = await load('run.sh', script, 'loss=20%', 'storage=memory');
     expect(result).toMatchObject({ preset: { storage: 'memory', rules: [{ lossRatio: 0.2 }] } });
     expect(await load('run.sh', script, 'loss=20')).toEqual({
@@ -137,7 +137,7 @@ describe('a run script is started as the same cluster', () => {
     });
   });
 
-  test('nothing of it is run', async () => {
+  test('no command of the script is executed', async () => {
     const result = await load('run.sh', `touch ${folder}/ran\n${script}`);
     expect(result).toEqual({
       ok: false,
@@ -147,7 +147,7 @@ describe('a run script is started as the same cluster', () => {
   });
 });
 
-test('what remains unknown is named, each line once', async () => {
+test('each unsupported line is reported once', async () => {
   const text = `ssh node0 ls\n${script}for i in 1 2 3; do curl example.org; done\nif true; then echo; fi\n`;
   const reason = [
     `run.sh:1: ${strange} ssh node0 ls`,
@@ -172,13 +172,13 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     `:6: ${strange} echo "ACCEPTORS 1" >> other.txt`,
   ],
   [
-    'a variable that holds itself many times',
+    'a variable that doubles in length many times',
     'python3 clidriver.py 3 210 0',
     `a=xxxxxxxxxx\n${'a=$a$a\n'.repeat(40)}python3 clidriver.py 3 $a 0`,
     ':26: expected words of at most 10000 characters, found a longer one',
   ],
   [
-    'a blank that cannot be seen',
+    'a no-break space',
     '3 210',
     '3\u00a0210',
     ':16: the line has a no-break space, probably from a web page; replace it with a normal space',
@@ -225,14 +225,14 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but 3 lines end in "con"',
   ],
   [
-    'a file begun anew too late',
+    'a hosts.txt that is overwritten halfway',
     'LEARNERS 1" >>',
     'LEARNERS 1" >',
     ':8: expected a line such as "PROPOSERS 3", found "localhost 10000 con"',
   ],
 ];
 
-describe('a run script that does not hold together is refused with its line', () => {
+describe('an invalid run script is refused with the line number', () => {
   test.each(scriptRefusals)('%s', async (_, from, to, reason) => {
     const text = script.replace(from, () => to);
     expect(text).not.toBe(script);
@@ -321,14 +321,14 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
   ['a negative count', 'LEARNERS 1', 'LEARNERS -1', ':3: expected a line such as "LEARNERS 3", found "LEARNERS -1"'],
 ];
 
-describe('a hosts file that does not hold together is refused with its line', () => {
+describe('an invalid hosts file is refused with the line number', () => {
   test.each(hostsRefusals)('%s', async (_, from, to, reason) => {
     const text = hosts.replace(from, to);
     expect(text).not.toBe(hosts);
     expect(await load('hosts.txt', text)).toEqual({ ok: false, reason: `hosts.txt${reason}` });
   });
 
-  test('several mistakes are told at once', async () => {
+  test('several mistakes are reported at once', async () => {
     const text = hosts.replace('ACCEPTORS 1', 'ACCEPTORS one').replace('10001', 'port').replace('cli', 'client');
     const lines = [
       'hosts.txt:2: expected a line such as "ACCEPTORS 3", found "ACCEPTORS one"',

@@ -23,7 +23,7 @@ function rawData(text: string): unknown {
   return read.ok ? read.uncheckedPreset.data : null;
 }
 
-/** Seats by role, then each client's id, value and desired proposer: as the table of the three runs has it. */
+/** Returns the number of nodes in each role, and each client's id, value and desired proposer. */
 async function topology(name: string) {
   const { configuration, clients } = await preset(name);
   const { proposers, acceptors, learners } = configuration;
@@ -33,7 +33,7 @@ async function topology(name: string) {
   };
 }
 
-describe('the three runs have the topologies, values and desired proposers that people know', () => {
+describe('run, run2 and run3 have the expected topologies, values and desired proposers', () => {
   test('run', async () => {
     expect(await topology('run')).toEqual({ seats: [1, 1, 1], clients: ['3: 210 0'] });
   });
@@ -97,7 +97,7 @@ test('the list begins with the three runs and has a title and a lesson for each'
   for (const { title, teaches } of presets) expect(`${title} ${teaches}`).toMatch(/^.{20,240}$/);
 });
 
-test('what the build parsed stands in for a file with the same text, and for no other', async () => {
+test('a preset that the build has parsed is used only if the file’s text is unchanged', async () => {
   const parsedPresetsFile = path.join(await mkdtemp(path.join(tmpdir(), 'paxos-tui-test-')), 'presets.json');
   const text = await readFile(`${presetsFolder}/run.yaml`, 'utf8');
   const data = { ...(rawData(text) as object), title: 'From the build' };
@@ -123,7 +123,7 @@ test('every preset names the schema for editors', async () => {
   }
 });
 
-test('no preset bears the name of a command, which would hide it', async () => {
+test('no preset has the name of a command, which would hide it', async () => {
   const folder = fileURLToPath(new URL('../../src/cli', import.meta.url));
   const sources = await Promise.all(
     (await readdir(folder, { recursive: true }))
@@ -140,7 +140,7 @@ describe('the presets of logs', async () => {
   const loaded = await Promise.all((await listPresets(presetsFolder)).map(({ name }) => preset(name)));
   const logs = loaded.filter(({ configuration }) => configuration.log !== undefined && !configuration.multicast);
 
-  test.each(logs.map((log) => [log.name, log] as const))('%s asks for what its app understands', (_, log) => {
+  test.each(logs.map((log) => [log.name, log] as const))('%s has only valid operations for its app', (_, log) => {
     const app = startApp(log.configuration.log?.app ?? 'kv', null);
     const operations = log.clients.flatMap(({ workload }) => (workload?.type === 'lanes' ? workload.lanes.flat() : []));
     expect(operations.length).toBeGreaterThan(0);
@@ -150,7 +150,7 @@ describe('the presets of logs', async () => {
     }
   });
 
-  test('the eight settings of the message log have its numbers of clients and messages', () => {
+  test('the presets from the message log project have its numbers of clients and messages', () => {
     const sizes = logs.map(({ name, clients }) => {
       const counts = clients.map(({ workload }) => (workload?.type === 'lanes' ? workload.lanes.flat().length : 0));
       return `${name}: ${counts.length} x ${counts[0]}`;

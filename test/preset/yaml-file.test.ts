@@ -8,7 +8,7 @@ import { loadPreset } from '../../src/preset/load.js';
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 
-/** Line numbers of the refusals below count in here. */
+/** A valid preset. The line numbers in the expected errors below refer to it. */
 const good = `title: Mine
 teaches: Something
 nodes: { proposers: 1, acceptors: 3, learners: 1 }
@@ -39,8 +39,8 @@ async function load(text: string | Uint8Array, name = 'mine.yaml') {
   return result.ok ? result : { ok: false, reason: result.reason.replaceAll(/^.*\/(?=mine\.yaml:)/gm, '') };
 }
 
-describe('a file of one’s own becomes a preset', () => {
-  test('values are text as written, ports follow on, ids ascend through the roles', async () => {
+describe('a user’s file is loaded as a preset', () => {
+  test('values stay text as written, ports are consecutive, and ids ascend through the roles', async () => {
     const result = await load(good);
     expect(result).toMatchObject({
       ok: true,
@@ -69,7 +69,7 @@ describe('a file of one’s own becomes a preset', () => {
     });
   });
 
-  test('without an expectation every client and learner is to know the value within ten seconds', async () => {
+  test('the default expectation is a decision, and the default time limit is ten seconds', async () => {
     for (const [line, outcome] of [
       ['', 'decided'],
       ['expect: { outcome: undecided }', 'undecided'],
@@ -88,7 +88,12 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
   ['a bad duration', '2s', 'soon', '12: faults[0].at: expected a duration such as 500ms or 2s, found "soon"'],
   ['a bare number as duration', '2s', '2', '12: faults[0].at: expected a duration such as 500ms or 2s, found 2'],
   ['an unknown key', 'transport:', 'transprt:', '9: transprt: unknown key; did you mean transport?'],
-  ['a key like no other', 'ports: 21000', 'colour: red', '10: transport.colour: unknown key (known: type, ports)'],
+  [
+    'an unknown key with no similar key',
+    'ports: 21000',
+    'colour: red',
+    '10: transport.colour: unknown key (known: type, ports)',
+  ],
   ['a missing key', /title.*\n/, '', '1: title: is missing; expected a title on one line, at most 200 characters'],
   [
     'a missing section',
@@ -105,12 +110,17 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
       'or null to type the value during the run',
   ],
   [
-    'half an acceptor',
+    'a fractional number of acceptors',
     'acceptors: 3',
     'acceptors: 2.5',
     '3: nodes.acceptors: expected a whole number from 1 to 64, found 2.5',
   ],
-  ['too many', 'acceptors: 3', 'acceptors: 65', '3: nodes.acceptors: expected a whole number from 1 to 64, found 65'],
+  [
+    'too many acceptors',
+    'acceptors: 3',
+    'acceptors: 65',
+    '3: nodes.acceptors: expected a whole number from 1 to 64, found 65',
+  ],
   [
     'text for a number',
     'acceptors: 3',
@@ -124,7 +134,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '13: faults[0].restart: expected a node from 0 to 6, found 7',
   ],
   [
-    'a node by a label that is not its own',
+    'a label with the wrong role',
     'restart: 2',
     'restart: p2',
     '13: faults[0].restart: node 2 is called a2 in this cluster, not p2',
@@ -148,13 +158,13 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '3: nodes.learner: unknown key; did you mean learners?',
   ],
   ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: "wipe" can only be used with "restart"'],
-  ['not true nor false', 'wipe: true', 'wipe: maybe', '14: faults[0].wipe: expected true or false, found "maybe"'],
   [
-    'an outcome of its own',
-    'decided',
-    'chosen',
-    '15: expect.outcome: expected one of decided, undecided, found "chosen"',
+    'a value that is not a boolean',
+    'wipe: true',
+    'wipe: maybe',
+    '14: faults[0].wipe: expected true or false, found "maybe"',
   ],
+  ['an unknown outcome', 'decided', 'chosen', '15: expect.outcome: expected one of decided, undecided, found "chosen"'],
   [
     'a list for a mapping',
     /nodes: .*/,
@@ -167,26 +177,26 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'faults:\n    at',
     '11: faults: expected a list of faults, found a mapping (key: value)',
   ],
-  ['a key said twice', 'teaches:', 'title:', '2: duplicate key "title"'],
-  ['more levels than any preset has', 'Something', '['.repeat(1_000), ' nested more than 40 levels deep'],
+  ['a duplicate key', 'teaches:', 'title:', '2: duplicate key "title"'],
+  ['nesting that is too deep', 'Something', '['.repeat(1_000), ' nested more than 40 levels deep'],
   ['a tag', 'Something', '!code x', '2: this is not valid YAML: Unresolved tag: !code'],
   ['an alias', 'Something', '&a x\nlesson: *a', '3: YAML aliases are not supported, found *a'],
   [
-    'half a character',
+    'a lone surrogate',
     'Something',
     '"\\ud800 x"',
     '2: the text is not valid Unicode: it has only one half of a character that needs two \\u codes',
   ],
   ['a tab', '  ports: 21000', '\tports: 21000', '10: this is not valid YAML: Tabs are not allowed as indentation'],
   [
-    'a blank that cannot be seen',
+    'a no-break space',
     'title: Mine',
     'title:\u00a0Mine',
     '1: this is not valid YAML: the line has a no-break space, probably from a web page; ' +
       'replace it with a normal space',
   ],
   [
-    'the frame of a page',
+    'a Markdown code fence',
     'title: Mine',
     '```yaml\ntitle: Mine',
     '1: this is not valid YAML: the line is a Markdown code fence, not part of the preset; remove it',
@@ -198,7 +208,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '16: this is not valid YAML: Flow map in block collection must be sufficiently indented and end with a }',
   ],
   [
-    'ports that run out',
+    'ports beyond 65535',
     '21000',
     '65530',
     '10: transport.ports: 7 ports are needed (65530 to 65536), but ports end at 65535',
@@ -214,7 +224,7 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     expect(await load(text)).toEqual({ ok: false, reason: `mine.yaml:${reason}` });
   });
 
-  test('several mistakes are told at once', async () => {
+  test('several mistakes are reported at once', async () => {
     const ofShape = good
       .replace('acceptors: 3', 'acceptors: three')
       .replace('after: 1.5s', 'after: 2')
@@ -237,7 +247,7 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     });
   });
 
-  test('an empty file, a list, binary data, too much', async () => {
+  test('an empty file, a list, binary data, and a file that is too large', async () => {
     const top =
       'title, teaches, lesson, nodes, clients, transport, storage, pace, headless, seed, loss, rules, partition, ' +
       'crashes, faults, quirks, expect';

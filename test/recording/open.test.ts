@@ -40,7 +40,7 @@ async function opened(text: readonly string[], waitMs: number, inMemoryMax = Num
 
 const recordsIn = (some: readonly string[]) => some.map((line) => toCurrentRecord(JSON.parse(line)));
 
-test('what comes while it is read is what the whole file has', async () => {
+test('a recording that is opened before it is fully read delivers the same records', async () => {
   const whole = await opened(lines, 60_000);
   expect(await opened(lines, 0)).toEqual(whole);
   expect(await opened(lines, 0, 0)).toEqual(whole);
@@ -50,8 +50,8 @@ test('what comes while it is read is what the whole file has', async () => {
 test.each([
   ['held in memory', Number.POSITIVE_INFINITY],
   ['left in its file', 0],
-])('a damaged line ends what is shown of a recording that is %s, and is told', async (_, heldMax) => {
-  // Far enough from the beginning, which is looked at before anything is shown.
+])('a recording that is %s ends at a damaged line, and reports the line', async (_, heldMax) => {
+  // The line is far enough from the start of the file, which is checked before the recording opens.
   const damaged = lines.with(200, '{"kind":"step"}');
   const { told, share, problem } = await opened(damaged, 0, heldMax);
   expect(share).toBeLessThan(1);
@@ -61,7 +61,7 @@ test.each([
   expect(told.at(-1)).toMatchObject({ kind: 'end', reason });
 });
 
-test('where nobody looks yet it is refused at once', async () => {
+test('openRecording() refuses a recording if it finds the damaged line before it returns', async () => {
   const damaged = lines.with(20, '{"kind":"step"}');
   await expect(opened(damaged, 60_000)).rejects.toThrow(/run\.trace:21: /);
   await expect(opened(damaged, 60_000, 0)).rejects.toThrow(/run\.trace:21: /);

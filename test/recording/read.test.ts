@@ -1,3 +1,4 @@
+/** Reading a recording (complete, cut short or invalid), and the session that replays its records. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +28,7 @@ async function reasonOf(path: string): Promise<string> {
 }
 
 describe('a whole recording', () => {
-  test('comes back as it was written', async () => {
+  test('is read as it was written', async () => {
     expect(await readRecording(write(`${lines.join('\n')}\n`))).toEqual({ ok: true, records, isCutShort: false });
   });
 
@@ -36,7 +37,7 @@ describe('a whole recording', () => {
   });
 });
 
-test('a recording comes back as other programs save it', async () => {
+test('a recording is read with a byte-order mark and CRLF line ends, in UTF-8 and in UTF-16', async () => {
   const whole = { ok: true, records, isCutShort: false };
   const text = `\uFEFF${lines.join('\r\n')}\r\n`;
   expect(await readRecording(write(text))).toEqual(whole);
@@ -44,9 +45,9 @@ test('a recording comes back as other programs save it', async () => {
   expect(await readRecording(write(Buffer.from(text, 'utf16le').swap16()))).toEqual(whole);
 });
 
-test('characters come back whole wherever the file is read in portions', async () => {
+test('multi-byte characters are read correctly across the boundaries of chunks', async () => {
   const [run, ...others] = lines;
-  // Of three bytes each, and far more of them than one portion holds; then portions without any.
+  // The first notes have far more three-byte characters than fit in one chunk. The later notes are pure ASCII.
   const note = (text: string, sequence: number): string =>
     JSON.stringify({ kind: 'note', node: null, incarnation: 1, sequence, atMs: 1, level: 'info', text });
   const notes = Array.from({ length: 40 }, (_, each) => note((each < 20 ? '→' : '.').repeat(20_000 + each), each));
@@ -72,7 +73,7 @@ describe('a recording that is cut short', () => {
     }
   });
 
-  test('without its end it is cut short, though every line is whole', async () => {
+  test('is reported as cut short if only the end record is missing', async () => {
     expect(await readRecording(write(`${lines.slice(0, -1).join('\n')}\n`))).toMatchObject({
       ok: true,
       isCutShort: true,
@@ -80,7 +81,7 @@ describe('a recording that is cut short', () => {
   });
 });
 
-describe('what is refused, in one sentence', () => {
+describe('an invalid recording is refused in one sentence', () => {
   test.each([
     ['an empty file', '', 'FILE: is empty'],
     ['blank lines', '\n\n', 'FILE: is empty'],
@@ -130,21 +131,21 @@ describe('a session over a recording', () => {
     return batches;
   };
 
-  test('hands over everything in batches, to each subscriber', () => {
+  test('delivers all records to a subscriber in batches', () => {
     const many = Array.from({ length: 1200 }, () => records[1] as TraceRecord);
     const batches = hear([...many, records.at(-1) as TraceRecord]);
     expect(batches.map(({ length }) => length)).toEqual([500, 500, 201]);
     expect(hear(records).flat()).toEqual(records);
   });
 
-  test('ends what was cut short, so that a verdict need not wait', () => {
+  test('adds an end record to a recording that is cut short, so that a verdict need not wait', () => {
     const heard = hear(records.slice(0, 5)).flat();
     expect(heard.slice(0, -1)).toEqual(records.slice(0, 5));
     expect(heard.at(-1)).toMatchObject({ kind: 'end', node: null, sequence: 1, reason: 'the recording is cut short' });
     expect(hear([])).toEqual([]);
   });
 
-  test('changes nothing', async () => {
+  test('is read-only and refuses requests', async () => {
     const session = recordedSession(records);
     expect([session.kind, session.mayControl]).toEqual(['recorded', false]);
     expect(await session.request({ type: 'next-decree' })).toEqual({

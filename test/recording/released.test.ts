@@ -16,7 +16,7 @@ test.each([
       [3, new Set(['delete A'])],
     ]),
   ],
-])('a recording of a %s', async (name, count, decisions) => {
+])('a recording of a %s has the same decisions and verdict as in version 0.1.0', async (name, count, decisions) => {
   const recording = await readRecording(fileURLToPath(new URL(`released/${name}.ndjson`, import.meta.url)));
   if (!recording.ok) throw new Error(recording.reason);
   expect(recording).toMatchObject({ isCutShort: false, records: { length: count } });

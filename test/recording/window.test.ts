@@ -19,7 +19,7 @@ function keptFor(window: typeof selection, isEnough: () => boolean): TimeWindowR
   return found;
 }
 
-test('the window of a recording, most of which was let go, looks as in all of it', () => {
+test('a time window has the same diagram after the records far from it are dropped', () => {
   const { keptRecords, isIncomplete } = keptFor(selection, () => false);
   expect(isIncomplete).toBe(false);
   expect(keptRecords.length).toBeLessThan(records.length * 0.7);
@@ -29,7 +29,7 @@ test('the window of a recording, most of which was let go, looks as in all of it
   expect(shivizOf(run, keptRecords, selection)).toEqual(shivizOf(run, records, selection));
 });
 
-test('of a window that is all of it nothing is let go, unless that is enough', () => {
+test('a window over the whole recording keeps all records, unless isEnough() stops the reading', () => {
   const all = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, nodes: null };
   expect(keptFor(all, () => false).keptRecords).toEqual(records);
   const part = keptFor(all, () => true);

@@ -8,7 +8,7 @@ const uint32 = fc.nat(0xffff_ffff);
 const node: fc.Arbitrary<NodeId> = uint32.map(nodeId);
 const decree: fc.Arbitrary<Decree> = uint32.map(decreeNumber);
 const ballot = fc.record({ round: uint32, node });
-/** Any text of whole characters, a leading byte order mark among them. */
+/** Any well-formed Unicode text, including one with a leading byte order mark. */
 const value = fc.oneof(fc.string({ unit: 'binary', maxLength: 40 }), fc.constant('\ufeffmarked'));
 const proposal = fc.record({ ballot, value });
 const nodes = fc.array(node, { maxLength: 6 });
@@ -16,7 +16,7 @@ const roles = fc.record({ proposers: nodes, acceptors: nodes, learners: nodes })
 
 const hexId = fc.string({ unit: fc.constantFrom(...'0123456789abcdef'), minLength: 16, maxLength: 16 });
 const uint16 = fc.nat(0xffff);
-/** A part, counted from 0, of so many. */
+/** The index of a part, counted from 0, and the number of parts. */
 const placeOf = fc.tuple(fc.nat(0xfffe), fc.nat(0xfffe)).map(([a, b]) => ({
   part: Math.min(a, b),
   parts: Math.max(a, b) + 1,
@@ -32,7 +32,7 @@ const configuration = fc.record({
   quorums: fc.record({ phase1: uint16, phase2: uint16 }),
 });
 const configurations = fc.array(configuration, { maxLength: 3 });
-/** The seats of an atomic broadcast. */
+/** The configuration of an atomic broadcast, and whether it is active. */
 const seating = { configuration: fc.option(configuration), isActive: fc.boolean() };
 
 /** One arbitrary for each type: a new type of message fails to compile here. */

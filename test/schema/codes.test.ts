@@ -22,7 +22,7 @@ const header = {
   step: 4,
   part: 5,
 };
-/** Its bytes, up to the code of the message. */
+/** The bytes of `header`, up to the code of the message. */
 const headerBytes = [
   '5058' + '01' + '0123456789abcdef' + '0a0b0c0d' + '00000001' + '00000002' + 'fedcba9876543210',
   '00000003' + '0000000000000000' + '00000004' + '00000005',
@@ -190,7 +190,7 @@ const records: readonly (readonly [string, PersistRecord])[] = [
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-describe('each code has its bytes', () => {
+describe('messages and disk records keep their released encoding', () => {
   test.each(messages.map(([hex, message], code) => ({ code, hex, message })))(
     'message $code, $message.type',
     ({ code, hex, message }) => {
@@ -213,7 +213,7 @@ describe('each code has its bytes', () => {
     },
   );
 
-  test('each type of message has one', () => {
+  test('each message type has a code', () => {
     expect(new Set(Object.keys(messageTable))).toEqual(new Set(messageTypes));
   });
 

@@ -1,3 +1,4 @@
+/** Which datagrams a node admits, judged by their header, and the reason that it gives for a refusal. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { nodeIdForGroup, nodeInGroup } from '../../src/paxos/groups.js';
@@ -28,7 +29,7 @@ const plain: DatagramHeader = {
 };
 
 describe('admission', () => {
-  test('a datagram for us from a disk that holds its seat is admitted', () => {
+  test('a datagram for this node from the sender’s original disk is admitted', () => {
     expect(datagramRefusalReason(plain, me, peers)).toBeNull();
   });
 
@@ -39,22 +40,19 @@ describe('admission', () => {
   test.each([
     ['another cluster', { cluster: '2222222222222222' }, 'other cluster'],
     ['another configuration', { configurationDigest: 98 }, 'other configuration'],
-    ['a node that nobody introduced', { from: nodeId(9) }, 'unknown sender'],
-    ['the disk that was here before', { toDisk: newDisk }, 'not for this disk'],
-    ['another node', { to: nodeId(1) }, 'not for this disk'],
-    ['another node whose disk is not known', { to: nodeId(1), toDisk: unknownDiskId }, 'not for this disk'],
-    ['a vote of a disk that forgot', { disk: newDisk }, 'not the disk of that seat'],
+    ['an unknown sender', { from: nodeId(9) }, 'unknown sender'],
+    ['a datagram for another disk of this node', { toDisk: newDisk }, 'not for this disk'],
+    ['a datagram for another node', { to: nodeId(1) }, 'not for this disk'],
+    ['a datagram for another node with an unknown disk', { to: nodeId(1), toDisk: unknownDiskId }, 'not for this disk'],
+    ['a vote from a node that has lost its original disk', { disk: newDisk }, 'not the disk of that seat'],
   ] as const)('%s is refused', (_name, change, reason) => {
     expect(datagramRefusalReason({ ...plain, ...change }, me, peers)).toBe(reason);
   });
 
-  test.each(messageTypes)(
-    'a %s of a strange disk is refused exactly if it counts as a vote or claims a ballot',
-    (type) => {
-      const refusal = datagramRefusalReason({ ...plain, type, disk: newDisk }, me, peers);
-      expect(refusal).toBe(countsAsVote(type) ? 'not the disk of that seat' : null);
-    },
-  );
+  test.each(messageTypes)('a %s from a replaced disk is refused only if it counts as a vote', (type) => {
+    const refusal = datagramRefusalReason({ ...plain, type, disk: newDisk }, me, peers);
+    expect(refusal).toBe(countsAsVote(type) ? 'not the disk of that seat' : null);
+  });
 
   describe('of a datagram to the group of this node', () => {
     const inGroup = { ...me, node: nodeInGroup('acceptors', 2), group: nodeIdForGroup('acceptors') };
@@ -66,18 +64,18 @@ describe('admission', () => {
     };
 
     test.each([
-      ['one of a node that nobody introduced', {}, null],
-      ['one of a number without a role', { from: nodeId(80) }, 'unknown sender'],
-      ['one of a whole group', { from: nodeIdForGroup('clients') }, 'unknown sender'],
-      ['one to another group', { to: nodeIdForGroup('learners') }, 'unknown sender'],
-      ['one of another cluster', { cluster: '2222222222222222' }, 'other cluster'],
-      ['one of another configuration', { configurationDigest: 98 }, 'other configuration'],
+      ['from a node that is not a known peer', {}, null],
+      ['from a node id without a role', { from: nodeId(80) }, 'unknown sender'],
+      ['from the id of a whole group', { from: nodeIdForGroup('clients') }, 'unknown sender'],
+      ['to another group', { to: nodeIdForGroup('learners') }, 'unknown sender'],
+      ['from another cluster', { cluster: '2222222222222222' }, 'other cluster'],
+      ['with another configuration', { configurationDigest: 98 }, 'other configuration'],
     ] as const)('%s: %j', (_name, change, reason) => {
       expect(datagramRefusalReason({ ...cast, ...change }, inGroup, new Map())).toBe(reason);
     });
   });
 
-  test('the first reason in order is the one that is told', () => {
+  test('if several checks fail, the reason of the first check is returned', () => {
     const wrong: DatagramHeader = {
       ...plain,
       cluster: '0',

@@ -1,3 +1,4 @@
+/** Encoding and decoding of datagrams: round trips, size limits, and malformed input. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
@@ -27,7 +28,7 @@ const header = {
 const ballot = { round: 9, node: nodeId(0) };
 const headerBytes = 52;
 
-/** An accept of the value with these bytes in UTF-8, as a datagram. */
+/** Encodes an accept with this value as a datagram. */
 const acceptOf = (value: string): Uint8Array =>
   encodeDatagram(header, { type: 'accept', decree: decreeNumber(0), proposal: { ballot, value } });
 
@@ -49,7 +50,7 @@ describe('round trips', () => {
     );
   });
 
-  test('a p2b takes 66 bytes', () => {
+  test('a slot-accepted takes 66 bytes', () => {
     expect(encodeDatagram(header, { type: 'slot-accepted', ballot, first: decreeNumber(0), count: 1 }).length).toBe(66);
   });
 
@@ -69,7 +70,7 @@ describe('round trips', () => {
   });
 });
 
-test('one writer for all datagrams of a node writes the same bytes, and none over those of another', () => {
+test('a reused writer produces the same bytes as encodeDatagram(), and never overwrites an earlier datagram', () => {
   const sends = fc.array(
     fc.record({
       to: fc.nat(2).map(nodeId),
@@ -97,7 +98,7 @@ test('one writer for all datagrams of a node writes the same bytes, and none ove
   );
 });
 
-describe('batches of the longest kind, each unit of which takes three bytes', () => {
+describe('batches of maximum length, with three bytes for each UTF-16 unit', () => {
   const batch = '\u20ac'.repeat(batchLengthMax);
   const slot = decreeNumber(7);
   const proposal = { ballot, value: batch };
@@ -120,7 +121,7 @@ describe('batches of the longest kind, each unit of which takes three bytes', ()
     expect(decodeMessage(encodeDatagram(header, message))).toEqual({ ok: true, message });
   });
 
-  test('and what is within the room of a message fits, down to empty batches', () => {
+  test('fit in a datagram up to messageLengthMax, and so do many shorter or empty batches', () => {
     for (const length of [0, 1, 60, 5_000, batchLengthMax]) {
       const value = '\u20ac'.repeat(length);
       const values = new Array<string>(Math.floor(messageLengthMax / batchLengthOnWire(value))).fill(value);
@@ -135,7 +136,7 @@ describe('batches of the longest kind, each unit of which takes three bytes', ()
     }
   });
 
-  test('a longer one is refused with the numbers', () => {
+  test('are the limit: a longer batch is refused with its size and the limit', () => {
     const message: Message = { type: 'slot-accept', ballot, first: slot, values: [`${batch}x`], decided: slot };
     expect(() => encodeDatagram(header, message)).toThrow(
       new RangeError('the value has 48001 bytes, but the limit is 48000'),
@@ -143,15 +144,15 @@ describe('batches of the longest kind, each unit of which takes three bytes', ()
   });
 });
 
-describe('what cannot be written is refused with the numbers', () => {
-  test('a value that a promise could not report', () => {
+describe('encoding throws for', () => {
+  test('a value that is too long for a promise to report', () => {
     expect(() => acceptOf('x'.repeat(valueBytesMax + 1))).toThrow(
       new RangeError('the value has 65433 bytes, but the limit is 65432'),
     );
     expect(() => acceptOf('é'.repeat(valueBytesMax / 2 + 1))).toThrow('65434 bytes');
   });
 
-  test('lists of seats beyond a datagram', () => {
+  test('role lists that exceed a datagram', () => {
     const acceptors = Array.from({ length: 20_000 }, (_, id) => nodeId(id));
     const roles = { proposers: [], acceptors, learners: [] };
     const start: Message = { type: 'start', election: 1, leader: nodeId(1), roles };
@@ -175,7 +176,7 @@ describe('what cannot be written is refused with the numbers', () => {
   });
 });
 
-describe('whatever arrives is read without an exception', () => {
+describe('decoding never throws', () => {
   test('random bytes are refused, never thrown', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
@@ -196,7 +197,7 @@ describe('whatever arrives is read without an exception', () => {
     );
   });
 
-  test('every beginning of a datagram is truncated', () => {
+  test('every proper prefix of a datagram is refused as truncated', () => {
     fc.assert(
       fc.property(anyHeader, anyMessage, (anyOne, message) => {
         const bytes = encodeDatagram(anyOne, message);
@@ -227,7 +228,7 @@ describe('whatever arrives is read without an exception', () => {
     expect(decodeMessage(bytes)).toEqual({ ok: false, reason: 'over-long' });
   });
 
-  test('another magic is garbage, another version is named as such', () => {
+  test('a wrong magic number is refused as garbage, and another version is reported as such', () => {
     const bytes = acceptOf('x');
     expect(decodeHeader(withByte(bytes, 0, 0x51))).toEqual({ ok: false, reason: 'garbage' });
     expect(decodeHeader(withByte(bytes, 1, 0x59))).toEqual({ ok: false, reason: 'garbage' });
@@ -236,7 +237,7 @@ describe('whatever arrives is read without an exception', () => {
     });
   });
 
-  test('a message that is unknown here is of another version', () => {
+  test('an unknown message code is reported as another version', () => {
     const bytes = withByte(acceptOf('x'), headerBytes - 1, 200);
     expect(decodeHeader(bytes)).toEqual({ ok: false, reason: 'other version', found: 'message 200' });
     expect(decodeMessage(bytes)).toEqual({ ok: false, reason: 'garbage' });
@@ -253,7 +254,7 @@ describe('whatever arrives is read without an exception', () => {
     expect(decodeMessage(bytes)).toEqual({ ok: false, reason: 'garbage' });
   });
 
-  test('a promise that is neither with nor without a report is garbage', () => {
+  test('a promise whose flag for the accepted value is neither 0 nor 1 is garbage', () => {
     const promise: Message = { type: 'promise', decree: decreeNumber(0), ballot, accepted: null };
     const bytes = encodeDatagram(header, promise);
     expect(decodeMessage(withByte(bytes, bytes.length - 1, 2))).toEqual({ ok: false, reason: 'garbage' });
@@ -266,7 +267,7 @@ describe('whatever arrives is read without an exception', () => {
   });
 });
 
-describe('what no writer would let out is refused', () => {
+describe('decoding refuses values that the encoder never writes', () => {
   test.each([
     [1, 1],
     [0, 0],

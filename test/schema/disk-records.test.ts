@@ -1,3 +1,4 @@
+/** Encoding and decoding of disk records: round trips and malformed input. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
@@ -13,7 +14,7 @@ describe('persist records', () => {
     );
   });
 
-  test('every beginning of a record is refused, and so is every longer one', () => {
+  test('a truncated record is refused, and so is a record with a trailing byte', () => {
     fc.assert(
       fc.property(anyPersist, (record) => {
         const bytes = encodeDiskRecord(record);
@@ -39,7 +40,7 @@ describe('persist records', () => {
     );
   });
 
-  test('an unknown type is named', () => {
+  test('the error for an unknown record type names its code', () => {
     expect(decodeDiskRecord(Uint8Array.of(99, 0, 0, 0, 0))).toEqual({ ok: false, reason: 'unknown record type 99' });
   });
 
@@ -48,13 +49,13 @@ describe('persist records', () => {
     expect(() => encodeDiskRecord({ type: 'accepted', decree: decreeNumber(0), proposal })).toThrow('70000 bytes');
   });
 
-  test('a snapshot is longer than a datagram', () => {
+  test('a snapshot may be longer than a datagram', () => {
     const text = 'x\u20ac'.repeat(100_000);
     const record = { type: 'log-snapshot', slot: decreeNumber(9), digest: 1, text } as const;
     expect(decodeDiskRecord(encodeDiskRecord(record))).toEqual({ ok: true, record });
   });
 
-  test('a checkpoint holds no other', () => {
+  test('a checkpoint inside a checkpoint is refused', () => {
     const checkpoint = { type: 'checkpoint', records: [] } as const;
     const [code = 0] = encodeDiskRecord(checkpoint);
     const bytes = Uint8Array.of(code, 0, 0, 0, 1, code - 4, 0, 0, 0, 0);

@@ -1,3 +1,4 @@
+/** Exact JSON: integers beyond 2^53 are parsed and written without rounding. */
 import { expect, test } from 'vitest';
 import { stringifyExactJson, parseExactJson } from '../../src/schema/exact-json.js';
 
@@ -5,11 +6,11 @@ test.each([
   '{"id":9007199254740993,"ids":[-18446744073709551615,7,1.5]}',
   '["9007199254740993","a \\"12345678901234567\\" b",-1234567890123456789]',
   '{"a":123456789012345678901234567890}',
-])('%s comes out as it went in', (text) => {
+])('%s survives a round trip', (text) => {
   expect(stringifyExactJson(parseExactJson(text))).toBe(text);
 });
 
-test('numbers that JavaScript can hold are numbers', () => {
+test('numbers that JavaScript represents exactly are parsed as numbers', () => {
   expect(parseExactJson('[9007199254740991, 0.1250000000000000000, 1e21, "12345678901234567890"]')).toEqual([
     9007199254740991,
     0.125,
@@ -18,6 +19,6 @@ test('numbers that JavaScript can hold are numbers', () => {
   ]);
 });
 
-test('long numbers that differ by one are two values', () => {
+test('long integers that differ by one stay different', () => {
   expect(parseExactJson('9007199254740992')).not.toBe(parseExactJson('9007199254740993'));
 });

@@ -1,3 +1,4 @@
+/** The protocol events that summarize a step for the trace level `decisions`. */
 import { describe, expect, test } from 'vitest';
 import { type Ballot, decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import { type Effect, type Input, persist, send } from '../../src/paxos/effect.js';
@@ -17,13 +18,13 @@ const propose = (decree: number, value: string, by = ballot): Effect => ({
 const [x, y, z] = ['x', 'y', 'z'].map(digestOfText);
 const boot = { type: 'boot', incarnation: 2, canVote: true, session: 7 } as const;
 
-describe('the facts of a step', () => {
-  test('are none for what decides nothing', () => {
+describe('the protocol events of a step', () => {
+  test('are empty for a step that only sends a heartbeat', () => {
     const effects = [send([nodeId(1)], { type: 'heartbeat', ballot, nonce: 1, decided: slot(0) })];
     expect(factsOf(tick, effects)).toEqual([]);
   });
 
-  test('hold a promise, and votes by the digests of their values', () => {
+  test('include promises, and votes with the digests of their values', () => {
     const effects = [
       persist({ type: 'log-promised', ballot }),
       persist({ type: 'log-accepted', ballot, first: slot(4), values: ['x', 'y'] }),
@@ -35,7 +36,7 @@ describe('the facts of a step', () => {
     ]);
   });
 
-  test('hold proposals, those for slots in a row at one ballot as one', () => {
+  test('include proposals, merged if they have consecutive slots and the same ballot', () => {
     const effects = [propose(4, 'x'), propose(5, 'y'), propose(7, 'z'), propose(8, 'x', lower)];
     expect(factsOf(tick, effects)).toEqual([
       { type: 'proposed', ballot, first: 4, digests: [x, y] },
@@ -44,7 +45,7 @@ describe('the facts of a step', () => {
     ]);
   });
 
-  test('hold who was counted, what was executed, and the state that took its place', () => {
+  test('include won elections, applied slots, snapshots and configurations', () => {
     const configuration = { number: 1, from: slot(9), members: [], quorums: { phase1: 2, phase2: 2 } };
     const effects: Effect[] = [
       { type: 'adopted', ballot, from: slot(4), promises: [nodeId(0), nodeId(101)] },
@@ -60,7 +61,7 @@ describe('the facts of a step', () => {
     ]);
   });
 
-  test('say of a start what the disk held: the highest promise, the state to begin from, and the votes', () => {
+  test('describe the disk at a start: the highest promise, the snapshot’s slot, and the votes', () => {
     const recovered = [
       {
         type: 'checkpoint',
@@ -81,7 +82,7 @@ describe('the facts of a step', () => {
     ]);
   });
 
-  test('are none at the start of a node that decides single decrees', () => {
+  test('are empty at the start of a node that decides single decrees', () => {
     expect(factsOf({ ...boot, recovered: [] }, [])).toEqual([]);
   });
 });

@@ -38,7 +38,7 @@ test.each([
   ['run3', 15],
   ['replicas', 20],
   ['multicast', 15],
-])('all that random runs of %s send and persist', async (name, typesMin) => {
+])('all messages and disk records of random runs of %s keep their field order', async (name, typesMin) => {
   const preset = await presetNamed(name);
   const types = new Set<string>();
   const reordered = new Map<string, string>();

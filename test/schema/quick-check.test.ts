@@ -19,11 +19,11 @@ const isAsItIs = compileValidator(traceRecordSchema);
 
 type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 
-/** One of each kind, type of input and type of effect that these runs have, as it is read from a file. */
+/** Returns one record for each combination of kind and types that occurs in these runs, as it is read from a file. */
 async function differentRecords(): Promise<readonly Json[]> {
   const found = new Map<string, Json>();
   const onRecord = (record: TraceRecord): void => {
-    if (record.kind === 'run') return; // Once a file: it may take its time.
+    if (record.kind === 'run') return; // It occurs once in a file, so it needs no fast check.
     const text = recordingLine(record);
     const types = [...text.matchAll(/"(?:kind|type)":"([^"]+)"/g)].map(([, type]) => type);
     found.set([...new Set(types)].join(' '), JSON.parse(text));
@@ -37,7 +37,7 @@ async function differentRecords(): Promise<readonly Json[]> {
 
 const records = await differentRecords();
 
-/** Where a value can be changed: each field and each item. */
+/** Returns the paths at which a value can be changed: each field and each item. */
 function placesIn(value: Json, place: readonly string[] = []): readonly (readonly string[])[] {
   if (typeof value !== 'object' || value === null) return [place];
   return [place, ...Object.entries(value).flatMap(([name, part]) => placesIn(part as Json, [...place, name]))];
@@ -85,14 +85,14 @@ const anyChange = fc.oneof(
   fc.constant<Change>({ type: 'remove' }),
 );
 
-test('whatever a run reports passes quickly', () => {
+test('the records of simulated runs pass the fast check', () => {
   expect(records.length).toBeGreaterThan(100);
   const slow = records.filter((record) => !isAsItIs(record));
   // Simulated crashes also name their node, which the schema leaves out.
   expect(slow.filter((record) => !JSON.stringify(record).includes('"crash-planned"'))).toEqual([]);
 });
 
-test('what is changed passes where the schema gives it back as it is, and nowhere else', () => {
+test('a changed record passes the fast check exactly if the schema returns it unchanged', () => {
   const counts = { yes: 0, no: 0 };
   const anyRecord = fc
     .constantFrom(...records)
@@ -112,7 +112,7 @@ test('what is changed passes where the schema gives it back as it is, and nowher
   expect(Math.min(counts.yes, counts.no)).toBeGreaterThan(500);
 });
 
-test('what a schema would complete is left to it', () => {
+test('the fast check refuses a value to which the schema would add defaults', () => {
   const rule = { from: null, to: 1, types: null, lossRatio: 0, duplicateRatio: 0, delayMinMs: 0, delayMaxMs: 0 };
   const whole = { ...rule, reorderRatio: 0, burst: null, isHeld: false };
   const isWhole = compileValidator(faultRules);

@@ -49,19 +49,19 @@ test.each([
   [step({ type: 'act' }, [{ type: 'blocked', nodes: [2] }]), '"type":"waiting"'],
   [{ ...head, kind: 'process', event: { type: 'not-reporting' } } as unknown as TraceRecord, '"type":"unheard"'],
   [{ ...head, kind: 'faults', rules: [{ types: ['slot-accept'] }] } as unknown as TraceRecord, '"types":["p2a"]'],
-])('%j is written with %s, and comes back', (record, text) => {
+])('%j is written with %s, and survives a round trip', (record, text) => {
   expect(recordingLine(record)).toContain(text);
   expect(toCurrentRecord(JSON.parse(recordingLine(record)))).toEqual(record);
 });
 
-test('a name that both have stays, and so does the text of a value', () => {
+test('a name that was never renamed stays unchanged, and so does a value that looks like a name', () => {
   const record = step({ type: 'message', from: 1, message: { type: 'accept', proposal: { value: 'p1a' } } });
   expect(recordingLine(record)).toBe(JSON.stringify(record));
   expect(toCurrentRecord(JSON.parse(recordingLine(record)))).toEqual(record);
   expect([currentTimerType('heartbeat'), currentTimerType('roll')]).toEqual(['heartbeat', 'acceptor-probe']);
 });
 
-test('planned crashes name their message under "on"', () => {
+test('the message type in the "on" field of a planned crash is translated, too', () => {
   const crash = { point: 'before-send', on: 'slot-promise', nth: 1 };
   expect(withReleasedMessageTypes({ crash })).toEqual({ crash: { ...crash, on: 'p1b' } });
   expect(withCurrentMessageTypes(withReleasedMessageTypes({ crash }))).toEqual({ crash });

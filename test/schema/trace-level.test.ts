@@ -1,3 +1,4 @@
+/** Trace levels: what a node reports at `steps`, `decisions` and `counters`, and how it counts latencies. */
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import { type Effect, type Input, persist, send } from '../../src/paxos/effect.js';
@@ -36,7 +37,7 @@ function tellerOf(level: TraceLevel, batchDelayMs = 0) {
   };
 }
 
-test('counts tell the load that a client was asked for, and that it was asked to end it', () => {
+test('counts report a client’s new load, and the end of that load', () => {
   const { told, step, flush } = tellerOf('counters');
   const load = { type: 'load', operations: null, outstanding: 4, bytes: 64, readsPercent: 20 } as const;
   for (const workload of [load, null]) {
@@ -48,7 +49,7 @@ test('counts tell the load that a client was asked for, and that it was asked to
 });
 
 describe('at each trace level', () => {
-  test('`steps` tells everything as it is', () => {
+  test('`steps` reports every step and observation unchanged', () => {
     const { told, step, see, flush } = tellerOf('steps');
     step(tick, [], 0);
     see(sync, 9_999);
@@ -59,7 +60,7 @@ describe('at each trace level', () => {
     ]);
   });
 
-  test('`decisions` tells the facts of steps that have any, without a gap in the numbers', () => {
+  test('`decisions` reports only steps with protocol events, with consecutive sequence numbers', () => {
     const { told, step, see } = tellerOf('decisions');
     step(tick, [], 0);
     step(tick, [promise], 1);
@@ -72,7 +73,7 @@ describe('at each trace level', () => {
     ]);
   });
 
-  test('`decisions` may hold facts back to tell them together, but not for long', () => {
+  test('`decisions` batches protocol events, up to a maximum delay and size', () => {
     const { told, step, tick: pass, flush } = tellerOf('decisions', 20);
     const vote = (first: number) =>
       persist({ type: 'log-accepted', ballot, first: decreeNumber(first), values: ['x'] });
@@ -94,7 +95,7 @@ describe('at each trace level', () => {
     expect(told.slice(3, 5)).toMatchObject([{ observation: { kind: 'facts' } }, { observation: { kind: 'counts' } }]);
   });
 
-  test('`counters` tells nothing but counts, now and then and at the end', () => {
+  test('`counters` reports only counts, periodically and on a flush', () => {
     const { told, step, see, flush } = tellerOf('counters');
     step(heard, [promise, operation('invoke', 1)], 0);
     step(tick, [send([nodeId(0), nodeId(1), nodeId(2)], { type: 'join' }), operation('invoke', 2)], 1);
@@ -115,7 +116,7 @@ describe('at each trace level', () => {
   });
 });
 
-test('latencies are rounded up by a thirtieth at most, and are told once', () => {
+test('latencies are rounded up by at most 1/32, and are reported once', () => {
   const latencies = createLatencyCounter();
   const given = [0, 1, 31, 32, 33, 1_000, 1_001, 999_999, 60_000_000];
   for (const us of given) latencies.add(us);

@@ -1,3 +1,4 @@
+/** The parser of trace records: valid records survive a round trip, and invalid ones are refused with a reason. */
 import fc from 'fast-check';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -59,7 +60,7 @@ const presetOfLog: Partial<Preset> = {
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 
-test('whatever a run reports passes, and comes back unchanged', async () => {
+test('every record of a simulated run is parsed unchanged', async () => {
   const loaded = await loadPreset('run2', { presetsFolder, overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);
   const records: TraceRecord[] = [];
@@ -72,7 +73,7 @@ test('whatever a run reports passes, and comes back unchanged', async () => {
   }
 });
 
-test('names of nodes come back, and a recording from before there were any has none', () => {
+test('node names survive a round trip, and an older recording without names gets none', () => {
   const [run] = new TraceScript().records;
   if (run?.kind !== 'run') throw new Error('a trace without its run');
   const { configuration } = run.preset;
@@ -81,11 +82,11 @@ test('names of nodes come back, and a recording from before there were any has n
   expect(parseTraceRecord(JSON.parse(recordingLine(run)))).toEqual({ ok: true, record: run });
 });
 
-describe('a log', () => {
+describe('records of a replicated log', () => {
   const envelope = { node: nodeId(1), incarnation: 1, sequence: 0, atMs: 1.5 };
   const read = (record: TraceRecord) => parseTraceRecord(JSON.parse(recordingLine(record)));
 
-  test('its messages come back, every type of them', () => {
+  test('every type of message survives a round trip', () => {
     fc.assert(
       fc.property(anyMessage, (message) => {
         const from = nodeId(2);
@@ -96,7 +97,7 @@ describe('a log', () => {
     );
   });
 
-  test('its disk records come back, every type of them', () => {
+  test('every type of disk record survives a round trip', () => {
     fc.assert(
       fc.property(anyPersist, (persisted) => {
         const effects = [{ type: 'persist', record: persisted }] as const;
@@ -107,7 +108,7 @@ describe('a log', () => {
     );
   });
 
-  test.each<LogEffect>(logEffects)('its effect $type comes back', (effect) => {
+  test.each<LogEffect>(logEffects)('the effect $type survives a round trip', (effect) => {
     const input = { type: 'timer', timer: { type: 'lane-due', lane: 2 } } as const;
     const record: TraceRecord = { ...envelope, kind: 'step', input, effects: [effect], cause: null };
     expect(read(record)).toEqual({ ok: true, record });
@@ -115,7 +116,7 @@ describe('a log', () => {
     expect(read(facts)).toEqual({ ok: true, record: facts });
   });
 
-  test('counts and the preset come back', () => {
+  test('counts and the preset survive a round trip', () => {
     const totals = { steps: 3, received: 2, sent: 2, lost: 1, refused: 5, syncs: 1, invoked: 2, answered: 1 };
     const counts: TraceRecord = { ...envelope, kind: 'counts', ...totals, latencies: [{ us: 12, count: 3 }] };
     const asked: TraceRecord = { ...counts, workload: null };
@@ -131,15 +132,15 @@ describe('a log', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('the parser refuses', () => {
   const script = new TraceScript();
   const step = script.prepares('1.0', 'x');
 
   test.each([
-    ['no object', 7, /^the record: expected /],
-    ['another kind', { ...step, kind: 'leap' }, /^kind: expected .*got "leap"$/],
+    ['a value that is not an object', 7, /^the record: expected /],
+    ['an unknown kind', { ...step, kind: 'leap' }, /^kind: expected .*got "leap"$/],
     ['a node that is no number', { ...step, node: 'p0' }, /^node: expected number, got "p0"$/],
-    ['half a node', { ...step, node: 0.5 }, /^node: /],
+    ['a fractional node id', { ...step, node: 0.5 }, /^node: /],
     ['a sequence below 0', { ...step, sequence: -1 }, /^sequence: expected >=0, got -1$/],
     ['an incarnation 0', { ...step, incarnation: 0 }, /^incarnation: /],
     ['a missing input', { ...step, input: undefined }, /^input: /],
@@ -159,7 +160,7 @@ describe('what is refused', () => {
       /^effects\.0\.value: /,
     ],
     [
-      'a supervisor with a number',
+      'a record of the supervisor with a node id',
       { kind: 'decree', node: 1, incarnation: 1, sequence: 0, atMs: 0, decree: 1 },
       /^node: expected null, got 1$/,
     ],

@@ -13,7 +13,7 @@ const isLong = process.env.PAXOS_TUI_LONG === '1';
 const preset = await presetNamed('multicast');
 const seeds = Array.from({ length: isLong ? 500 : 6 }, (_, index) => index + 1);
 
-test('every seed learns all, breaks nothing, and comes out the same a second time', () => {
+test('with every seed, all values are learned, no property is violated, and a second run is identical', () => {
   for (const seed of seeds) {
     const { failures, events } = runSeed({ preset, seed, createMachine }, seed <= 3 || isLong);
     expect({ seed, failures }).toEqual({ seed, failures: [] });
@@ -21,7 +21,7 @@ test('every seed learns all, breaks nothing, and comes out the same a second tim
   }
 });
 
-test('with one acceptor of three nothing is asked for, and nothing is decided', async () => {
+test('with one of three acceptors, no decision is expected and none is made', async () => {
   const one = await presetNamed('multicast-1-acceptor');
   const { outcome, verdict, decrees } = runWithRandomFaults({
     preset: one,
@@ -39,7 +39,7 @@ test('with one acceptor of three nothing is asked for, and nothing is decided', 
   expect(verdict.state).toBe('holds');
 });
 
-describe('nodes that are wrong are caught', () => {
+describe('broken learners are caught', () => {
   /** A machine whose learners change what they print. */
   const printing =
     (change: (lines: readonly string[], node: number) => readonly string[]) =>
@@ -57,13 +57,13 @@ describe('nodes that are wrong are caught', () => {
   const outcomeOf = (make: (options: MachineOptions) => Machine) =>
     runPreset({ preset, seed: 1, createMachine: make, onRecord: () => {} });
 
-  test('one that prints two values the other way round', () => {
+  test('one learner prints values in reverse order', () => {
     const { outcome, checks } = outcomeOf(printing((lines, node) => (node % 2 === 0 ? lines.toReversed() : lines)));
     expect(outcome.state).toBe('failed');
     expect(checks?.find(({ name }) => name === 'same order')).toMatchObject({ state: 'Failed' });
   });
 
-  test('both that print what nobody submitted', () => {
+  test('both learners print values that no client submitted', () => {
     const { outcome, checks } = outcomeOf(printing((lines) => lines.map((line) => `${line}!`)));
     expect(outcome.state).toBe('failed');
     expect(checks?.map(({ name, state }) => [name, state])).toEqual([
@@ -73,7 +73,7 @@ describe('nodes that are wrong are caught', () => {
     ]);
   });
 
-  test('both that leave values out', () => {
+  test('both learners omit values', () => {
     const { outcome } = outcomeOf(printing((lines) => lines.slice(1)));
     expect(outcome.state).toBe('failed');
   });

@@ -7,14 +7,14 @@ import { createMachine } from '../../src/paxos/machine.js';
 
 export type MachineFactory = (options: MachineOptions) => Machine;
 
-/** A disk that is written and never read back: after a restart an acceptor knows of no promise and no vote. */
+/** A node that never reads its disk back, so an acceptor forgets its promises and votes at a restart. */
 export function forgetsOnRestart(options: MachineOptions): Machine {
   const machine = createMachine(options);
   const forget = (input: Input): Input => (input.type === 'boot' ? { ...input, recovered: [] } : input);
   return { step: (input) => machine.step(forget(input)) };
 }
 
-/** A learner that takes the first vote for the whole quorum. */
+/** A learner that decides on the first vote instead of waiting for a quorum. */
 export function learnsFromOneVote(options: MachineOptions): Machine {
   const machine = createMachine(options);
   if (!options.configuration.learners.includes(options.self)) return machine;
@@ -32,7 +32,7 @@ export function learnsFromOneVote(options: MachineOptions): Machine {
   };
 }
 
-/** An acceptor that promises and accepts whatever it is asked, whatever it promised before. */
+/** An acceptor that forgets its promise whenever it receives an accept. */
 export function ignoresItsPromise(options: MachineOptions): Machine {
   const { configuration, self, client } = options;
   if (!configuration.acceptors.includes(self)) return createMachine(options);
@@ -51,7 +51,7 @@ export function ignoresItsPromise(options: MachineOptions): Machine {
   };
 }
 
-/** A leader that answers a change of the members as soon as it knows them, whoever of these holds the log. */
+/** A leader that answers a membership change at once, without waiting until the new members have the log. */
 export function answersChangesAtOnce(options: MachineOptions): Machine {
   const machine = createMachine(options);
   const clients = new Map<number, NodeId>();
@@ -73,7 +73,10 @@ export function answersChangesAtOnce(options: MachineOptions): Machine {
   };
 }
 
-/** A leader that answers a read to whoever asked last for its client, also to a replica that does not reach the client. */
+/**
+ * A leader that sends the result of a read to the last sender of that read, even if that is a replica which cannot
+ * reach the client.
+ */
 export function answersReadsToLastAsker(options: MachineOptions): Machine {
   const machine = createMachine(options);
   /** By session and sequence number. */
@@ -96,7 +99,7 @@ export function answersReadsToLastAsker(options: MachineOptions): Machine {
   };
 }
 
-/** A replica whose checkpoints leave out what it knows above its snapshot, though it has told others that it holds that. */
+/** A replica whose checkpoints omit the decisions after its snapshot, although it has reported them to others. */
 export function checkpointsOmitKnown(options: MachineOptions): Machine {
   const machine = createMachine(options);
   const shortened = (effect: Effect): Effect => {
@@ -111,7 +114,7 @@ export function checkpointsOmitKnown(options: MachineOptions): Machine {
   return { ...machine, step: (input) => machine.step(input).map(shortened) };
 }
 
-/** A proposer that gives no seat to acceptors that come once it knows who makes the run. */
+/** A proposer that ignores new acceptors once it knows a configuration, so that they never become members. */
 export function leavesLateAcceptorsOut(options: MachineOptions): Machine {
   const machine = createMachine(options);
   if (!options.configuration.proposers.includes(options.self)) return machine;

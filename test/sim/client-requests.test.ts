@@ -11,7 +11,7 @@ import { createWorld, loopbackPace } from '../../src/sim/world.js';
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 const load = { type: 'load', operations: 40, outstanding: 4, bytes: 64, readsPercent: 25 } as const;
 
-/** The preset `replicas` without what its clients do by themselves. */
+/** Starts the preset `replicas` without the workloads of its clients. */
 async function idleReplicas() {
   const loaded = await loadPreset('replicas', { presetsFolder, overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);
@@ -30,7 +30,7 @@ async function idleReplicas() {
   return { world, preset, first, second, resultsOf, runUntilAnswered };
 }
 
-test('one client takes up a load, or all of them', async () => {
+test('a load request starts the load on one client, or on all clients', async () => {
   const { world, preset, first, second, resultsOf, runUntilAnswered } = await idleReplicas();
   expect(answerRequest(world, preset, { type: 'load', client: first, workload: load })).toEqual({ ok: true });
   expect(runUntilAnswered(first, 40)).toBe(true);
@@ -39,7 +39,7 @@ test('one client takes up a load, or all of them', async () => {
   expect(runUntilAnswered(first, 80) && runUntilAnswered(second, 40)).toBe(true);
 });
 
-test('a load ends at a word, with what was begun', async () => {
+test('after a request to stop the load, only the pending operations are still answered', async () => {
   const { world, preset, first, resultsOf, runUntilAnswered } = await idleReplicas();
   const endless = { ...load, operations: null };
   answerRequest(world, preset, { type: 'load', client: first, workload: endless });
@@ -50,7 +50,7 @@ test('a load ends at a word, with what was begun', async () => {
   expect(resultsOf(first).length).toBeLessThanOrEqual(begun + load.outstanding);
 });
 
-test('an operation by key goes through the client that was named, and is answered', async () => {
+test('an operation that the user types goes through the chosen client, and is answered', async () => {
   const { world, preset, second, resultsOf, runUntilAnswered } = await idleReplicas();
   const propose = (value: string, client: number | null) =>
     answerRequest(world, preset, {

@@ -8,7 +8,7 @@ import { presetNamed } from './judged.js';
 
 const seedsMax = 200;
 
-test('under random faults everything that should happen sometimes does', async () => {
+test('random faults reach every coverage goal', async () => {
   const preset = await presetNamed('run2');
   let report = emptyReport;
   const unseen = (): readonly string[] =>
@@ -20,7 +20,7 @@ test('under random faults everything that should happen sometimes does', async (
   expect(report.failures).toEqual([]);
 });
 
-test('in a run without fault or rival nothing of it is seen but a message that overtakes another', async () => {
+test('a run without faults or competing proposers reaches no coverage goal except a reordered message', async () => {
   const preset = await presetNamed('run3');
   const coverageGoals = createCoverageCounter();
   runPreset({ preset, seed: 6, createMachine, onRecord: (record) => coverageGoals.fold(record) });

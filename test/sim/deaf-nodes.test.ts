@@ -11,17 +11,17 @@ import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/c
 import { pick } from '../../src/sim/faults.js';
 import { createWorld, loopbackPace } from '../../src/sim/world.js';
 
-/** In virtual time. A neighbour that is silent is passed over after half a second or more. */
+/** Time limit of an election, in virtual time. Skipping a silent neighbour takes half a second or more. */
 const patienceMs = 6_000;
 
-test('an election comes to its end while a node is deaf', () => {
+test('a ring election finishes although one node receives no messages', () => {
   const late: string[] = [];
   for (let seed = 1; seed <= 30; seed++) {
     const random = seededRandom(seed);
     const seats = { proposers: 2, acceptors: pick(random, [3, 5]), learners: pick(random, [2, 8]), clients: 1 };
     const preset = clusterPreset(layoutWithSeparateRoles(seats), 'disk', [], []);
     const nodes = consensusNodes(preset.configuration).toReversed();
-    // The highest would win: it is deaf more often than others, and its neighbours are dead.
+    // The highest node would win, so the test makes it deaf more often. The highest other nodes crash.
     const deaf = pick(random, [nodes[0] ?? pick(random, nodes), pick(random, nodes)]);
     const dead = nodes.filter((node) => node !== deaf).slice(0, random.between(0, 2));
     const crashes = dead.map((node) => ({ node, point: 'before-persist', on: 'token', nth: 1 }) as const);
@@ -42,7 +42,7 @@ test('an election comes to its end while a node is deaf', () => {
   expect(late).toEqual([]);
 });
 
-test('an election comes to its end though its token takes long to go round', () => {
+test('a ring election finishes although its token takes long to go round', () => {
   const late: string[] = [];
   for (let seed = 1; seed <= 12; seed++) {
     const delayMs = pick(seededRandom(seed), [300, 500, 800]);

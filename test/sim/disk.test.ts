@@ -1,3 +1,4 @@
+/** The simulated disk: what survives a crash, with unsynced batches, checkpoints, and a disk that lies about syncs. */
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord, NonCheckpointRecord } from '../../src/paxos/effect.js';
@@ -9,7 +10,7 @@ const promised: PersistRecord = { type: 'promised', decree, ballot: { round: 1, 
 const logRound = (number: number): NonCheckpointRecord => ({ type: 'log-round', round: number });
 
 describe('the simulated disk', () => {
-  test('what was synced is read back in the order of writing', () => {
+  test('returns synced records in the order in which they were written', () => {
     const disk = formatDisk('0000000000000001');
     writeBatch(disk, [round(1), promised]);
     syncBatch(disk);
@@ -19,8 +20,8 @@ describe('the simulated disk', () => {
   });
 
   test.each([
-    ['a crash has lost what it said to be safe', false, [round(1)]],
-    ['it has written it when it is honest again', true, [round(1), round(2), promised]],
+    ['a crash loses the records that it reported as synced', false, [round(1)]],
+    ['the records become durable once it stops lying', true, [round(1), round(2), promised]],
   ])('that lies: %s', (_name, isHonestAgain, left) => {
     const disk = formatDisk('0000000000000001');
     writeBatch(disk, [round(1)]);
@@ -39,7 +40,7 @@ describe('the simulated disk', () => {
   test.each([
     ['lost', false, [round(1)]],
     ['kept', true, [round(1), round(2), promised]],
-  ])('in a crash the batch under way is %s as a whole', (_name, keepsUnsynced, left) => {
+  ])('in a crash, the unsynced batch is %s as a whole', (_name, keepsUnsynced, left) => {
     const disk = formatDisk('0000000000000001');
     writeBatch(disk, [round(1)]);
     syncBatch(disk);
@@ -53,7 +54,7 @@ describe('the simulated disk', () => {
   test.each([
     ['lost', false, [round(1)]],
     ['kept', true, [logRound(3), promised]],
-  ])('in a crash a checkpoint under way is %s as a whole, with all of its batch', (_name, keepsUnsynced, left) => {
+  ])('in a crash, an unsynced checkpoint is %s with its whole batch', (_name, keepsUnsynced, left) => {
     const disk = formatDisk('0000000000000001');
     writeBatch(disk, [round(1)]);
     syncBatch(disk);
@@ -62,7 +63,7 @@ describe('the simulated disk', () => {
     expect(readDisk(disk)).toEqual(left);
   });
 
-  test('a checkpoint that a lying disk owes is gone at a crash, and all that was before it stands', () => {
+  test('loses a checkpoint in a crash while it lies, and keeps the records that were durable before', () => {
     for (const isHonestAgain of [false, true]) {
       const disk = formatDisk('0000000000000001');
       writeBatch(disk, [round(1)]);
@@ -78,13 +79,13 @@ describe('the simulated disk', () => {
     }
   });
 
-  test('a batch written before the sync of the last one is a broken invariant', () => {
+  test('throws if a batch is written before the previous batch is synced', () => {
     const disk = formatDisk('0000000000000001');
     writeBatch(disk, [round(1)]);
     expect(() => writeBatch(disk, [round(2)])).toThrow('0000000000000001');
   });
 
-  test('a record that cannot be read back is told', () => {
+  test('throws if a record cannot be decoded', () => {
     const disk = formatDisk('0000000000000001');
     disk.syncedRecords.push(Uint8Array.of(0));
     expect(() => readDisk(disk)).toThrow('truncated');

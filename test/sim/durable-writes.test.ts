@@ -12,7 +12,7 @@ const lanes = appends(2, 8);
 const operations = 16;
 const downMs = 400;
 
-/** Kills `victim` at its write `nth`, from 1, and answers whether there was one. */
+/** Kills `victim` at its `nth` write, counted from 1. Returns whether the node made that many writes. */
 function runWithCrash(victim: number, nth: number, keepsUnsynced: boolean): boolean {
   const node = nodeId(victim);
   const cluster = startCluster({ lanes: [lanes], pauseMs: 1, log: { snapshotEvery: 4, window: 4 } });
@@ -62,7 +62,7 @@ test.each([1, 2, 3])('node %i is killed at each of its writes in turn: nothing a
     for (;;) {
       const isThere = run(victim, nth, keepsUnsynced);
       if (!isThere) break;
-      // Each write once: every second one of a short run loses what is pending, the others keep it.
+      // The short run crashes once at each write: odd writes lose the pending batch, and even writes keep it.
       nth += isLong ? 1 : 2;
     }
     expect(nth).toBeGreaterThan(15);

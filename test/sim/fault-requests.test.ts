@@ -23,7 +23,7 @@ const groups = [
 const held = { ...noFault, isHeld: true };
 const anyTime = { atMs: 100_000, events: 100_000 };
 
-/** p0, a1 a2 a3, l4, c5. */
+/** Starts a simulated cluster with the nodes p0, a1, a2, a3, l4 and c5. */
 function start(changes: Partial<Preset> = {}) {
   const preset = presetOf({ storage: 'disk', pace: 'full', ...changes });
   const records: TraceRecord[] = [];
@@ -89,7 +89,7 @@ describe('refusals', () => {
     expect(records.length).toBe(told);
   });
 
-  test('memory has no disk that could lie', () => {
+  test('a lying disk is refused if the run keeps its data in memory', () => {
     const { ask } = start({ storage: 'memory' });
     expect(ask(lie)).toEqual({
       ok: false,
@@ -99,7 +99,7 @@ describe('refusals', () => {
 });
 
 describe('effects', () => {
-  test('rules, groups, cuts and losses leave each other as they are', () => {
+  test('changing rules, partitions, cuts or loss keeps the other fault settings', () => {
     const { ask, cluster } = start();
     expect(ask({ type: 'faults', rules: [held], groups: [] })).toEqual(done);
     expect(ask({ type: 'partition', groups })).toEqual(done);
@@ -113,7 +113,7 @@ describe('effects', () => {
     expect(cluster().faultSettings).toEqual({ seed: 6, rules: [held], groups: [] });
   });
 
-  test("what the preset's clock brings leaves what a user set, and the other way round", () => {
+  test('the preset’s timed faults and the user’s faults do not overwrite each other', () => {
     const { ask, pass, cluster } = start({
       events: [
         { atMs: 50, action: { type: 'loss', node: at(2), lossRatio: 0.3 } },
@@ -138,7 +138,7 @@ describe('effects', () => {
     expect(cluster().nodes.get(at(3))?.nodeFaults).toEqual({});
   });
 
-  test('a crash by the preset can be taken back, and then does not come', () => {
+  test('a user can cancel a crash that the preset has planned', () => {
     const planned = { node: at(1), ...crash };
     const wish = { type: 'propose', value: '7', proposer: null, client: null } as const;
     for (const isTakenBack of [false, true]) {
@@ -153,7 +153,7 @@ describe('effects', () => {
 });
 
 describe('held messages', () => {
-  test('wait through changes of rules, and every hand does what it says', () => {
+  test('stay held when the rules change, and can be duplicated, dropped and delivered', () => {
     const { ask, pass, messages } = start();
     ask({ type: 'faults', rules: [held], groups: [] });
     pass(2_000);
@@ -178,7 +178,7 @@ describe('held messages', () => {
     expect(messages().heldCopies).toEqual(waiting.slice(2));
   });
 
-  test('what was on its way when the hold began is held on arrival', () => {
+  test('include messages that were already in flight when the hold rule was set', () => {
     const { ask, pass, records } = start({ pace: 'slow' });
     pass(500);
     ask({ type: 'faults', rules: [held], groups: [] });

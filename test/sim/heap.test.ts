@@ -1,9 +1,10 @@
+/** The simulator's priority queue of timed events. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createHeap } from '../../src/sim/world.js';
 
 describe('the heap', () => {
-  test('hands things back by time and, at one time, in the order in which they were pushed', () => {
+  test('pops items by time, and items with the same time in the order in which they were pushed', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(20)), (times) => {
         const heap = createHeap<number>();
@@ -18,7 +19,7 @@ describe('the heap', () => {
     );
   });
 
-  test('pushes and pops may alternate: nothing comes before its time', () => {
+  test('always pops the earliest item when pushes and pops alternate', () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat(20)), { maxLength: 200 }), (actions) => {
         const heap = createHeap<null>();

@@ -9,14 +9,14 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import type { ScheduleOutcome } from '../../src/sim/rounds.js';
 import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
 
-/** Neither a hash nor why a run is stuck: each costs a good part of the time. */
+/** Options that skip the trace hash and the reason why a run is blocked, because both are slow to compute. */
 export const verdictAlone = { isHashed: false, findsBlockedReason: false };
 
 export const presetsFolder = join(import.meta.dirname, '../../presets');
 
 export const presetNamed = (name: string): Promise<Preset> => presetChanged(name, []);
 
-/** With options as `--set` takes them. */
+/** Loads a preset with overrides in the syntax of `--set`. */
 export async function presetChanged(name: string, overrides: readonly string[]): Promise<Preset> {
   const loaded = await loadPreset(name, { presetsFolder, overrides });
   if (!loaded.ok) throw new Error(loaded.reason);

@@ -37,7 +37,7 @@ const profile: SingleDecreeFaultProfile = {
   ],
 };
 
-test('what was chosen late is learned, whoever looked for it before in vain', () => {
+test('a value that is chosen late is learned, even after earlier queries found no decision', () => {
   const ignorant: number[] = [];
   for (let seed = 1; seed <= 60; seed++) {
     const { mustFinish, unfinishedWork } = runSingleDecreeSchedule({
@@ -52,7 +52,7 @@ test('what was chosen late is learned, whoever looked for it before in vain', ()
   expect(ignorant).toEqual([]);
 });
 
-test('what is chosen after minutes or an hour of silence is learned within a minute', () => {
+test('a value that is chosen after up to an hour without requests is learned within a minute', () => {
   for (let seed = 1; seed <= 8; seed++) {
     const random = seededRandom(seed);
     const afterMs = random.between(60_000, 3_600_000);
@@ -68,7 +68,8 @@ test('what is chosen after minutes or an hour of silence is learned within a min
     const world = createWorld({ preset: late, seed, onRecord, createMachine, pace: loopbackPace });
     world.runUntil(() => informed.has(client), { atMs: afterMs + 10_000, events: 1_000_000 });
     expect([...informed], `seed ${seed}`).toEqual([client]);
-    // The client is content. Who knows it is gone, and so is the disk of one of the two that accepted it.
+    // The client has its answer. Now the proposer that knows the decision is killed, and one of the two acceptors that
+    // accepted the value loses its disk.
     world.act({ type: 'kill', node: nodeId(0) });
     world.act({ type: 'restart', node: nodeId(random.between(2, 3)), wipe: true });
     world.setFaults([], []);

@@ -14,7 +14,7 @@ import type { NodeAction, Preset, TimedEvent } from '../../src/schema/preset.js'
 import { createWorld, loopbackPace } from '../../src/sim/world.js';
 import { presetNamed } from './judged.js';
 
-/** Two clients that ask as fast as they are answered, while the network loses and two replicas in turn are killed. */
+/** Gives each client a closed-loop load, adds network faults, and kills or pauses a random replica six times. */
 function stormOver(preset: Preset, app: AppName, seed: number): Preset {
   const { log } = preset.configuration;
   if (log === undefined) throw new Error(`${preset.name} has no log`);
@@ -44,7 +44,7 @@ function stormOver(preset: Preset, app: AppName, seed: number): Preset {
 
 type Asked = { readonly operation: string; result: string | null };
 
-/** Until all that its clients are to ask is answered, or the preset's time is over. */
+/** Runs until all operations of the clients are answered, or until the preset's time limit. */
 function run(preset: Preset, seed: number) {
   const asked = new Map<string, Asked>();
   const log = new Map<Slot, string>();
@@ -112,7 +112,7 @@ const presets = [
 const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 1 : 60 }, (_, index) => index + 1);
 
 describe.each(presets)('%s', (name) => {
-  test.each(seeds)('under seed %i: each operation is answered once, as the log has it', async (seed) => {
+  test.each(seeds)('under seed %i: each operation is answered once, with its result in the log', async (seed) => {
     const preset = await presetNamed(name);
     const { asked, answered, againAnswered, log, histories, isInTime } = run(preset, seed);
     expect({ isInTime, answered, againAnswered }).toEqual({
@@ -126,7 +126,7 @@ describe.each(presets)('%s', (name) => {
   });
 });
 
-/** The decided log, executed anew, gives each command the answer that its client had, and each once. */
+/** Executes the decided log again, and checks that each command has the result that its client received. */
 function expectAnswersOf(preset: Preset, log: ReadonlyMap<Slot, string>, asked: ReadonlyMap<string, Asked>): void {
   const app = preset.configuration.log?.app ?? 'kv';
   const executor = createExecutor(app);
@@ -140,7 +140,7 @@ function expectAnswersOf(preset: Preset, log: ReadonlyMap<Slot, string>, asked: 
   if (app === 'bank') expect(readState(executor, 'total')).toBe(String(bankTotal));
 }
 
-describe.each(appNames)('a storm over %s', (app) => {
+describe.each(appNames)('%s under load and random faults', (app) => {
   test.each(seeds)('under seed %i: each operation is answered once, and the checker finds nothing', async (seed) => {
     const preset = stormOver(await presetNamed('multiple-clients-multiple-requests'), app, seed);
     const { asked, answered, againAnswered, log, verdict, isInTime } = run(preset, seed);

@@ -20,7 +20,7 @@ export type ClusterOptions = {
   readonly rules?: Preset['rules'];
   readonly storage?: Preset['storage'];
   readonly seed?: number;
-  /** In the place of the shipped machines. */
+  /** Replaces the shipped machines. */
   readonly machines?: typeof createMachine;
 };
 
@@ -84,14 +84,14 @@ export function startCluster(options: ClusterOptions): Cluster {
   return { world, records, opinion };
 }
 
-/** Goes on until every operation that was begun so far is answered and no lane has more to ask. */
+/** Runs until `operations` operations in total are answered. Throws if that takes longer than `withinMs`. */
 export function runToAnswers({ world, opinion }: Cluster, operations: number, withinMs = 60_000): void {
   const atMs = world.nowMs() + withinMs;
   const done = world.runUntil(() => opinion.answers.size >= operations, { atMs, events: 3_000_000 });
   if (!done) throw new Error(`${opinion.answers.size} of ${operations} operations answered by ${world.nowMs()} ms`);
 }
 
-/** All these nodes have executed the same slots, as far as anyone has. */
+/** Runs until these nodes have applied as many slots as any node has, and asserts that they did. */
 export function expectConverged({ world, opinion }: Cluster, nodes: readonly number[], withinMs = 20_000): void {
   const top = (): number => Math.max(...opinion.applied.values());
   const reached = (): boolean => nodes.every((node) => opinion.applied.get(nodeId(node)) === top());
@@ -99,14 +99,14 @@ export function expectConverged({ world, opinion }: Cluster, nodes: readonly num
   expect(nodes.map((node) => opinion.applied.get(nodeId(node)))).toEqual(nodes.map(top));
 }
 
-/** Lanes of appends whose text names them, each to a key of its own. */
+/** Returns lanes of appends. Each lane has its own key, and each append adds its own index. */
 export function appends(lanes: number, each: number, prefix = 'k'): string[][] {
   return Array.from({ length: lanes }, (_, lane) =>
     Array.from({ length: each }, (__, index) => `append ${prefix}${lane} ${index},`),
   );
 }
 
-/** Asks for `key` through the first client and answers its value. */
+/** Reads `key` through the first client, and returns its value. */
 export function readBack(cluster: Cluster, key: string, withinMs = 20_000): string {
   const { world, opinion } = cluster;
   const before = new Set(opinion.answers.keys());
@@ -117,7 +117,7 @@ export function readBack(cluster: Cluster, key: string, withinMs = 20_000): stri
   return find()?.result ?? '(no answer)';
 }
 
-/** Every append that was answered is there, once, in the order of its lane. */
+/** Asserts that each key contains all appends of its lane, once and in order. */
 export function expectAllThere(cluster: Cluster, lanes: readonly (readonly string[])[]): void {
   for (const [lane, operations] of lanes.entries()) {
     const key = operations[0]?.split(' ')[1] ?? `k${lane}`;

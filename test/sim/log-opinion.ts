@@ -20,10 +20,10 @@ export type Answer = { readonly operation: string; readonly result: string };
 
 export type Opinion = {
   fold(record: TraceRecord): void;
-  /** By session and sequence: what was answered. */
+  /** The answered operations, by session and sequence number. */
   readonly answers: Map<string, Answer>;
   readonly begun: Map<string, string>;
-  /** Value of each slot that anyone executed. */
+  /** The value of each slot for which a leader has counted a quorum. */
   readonly log: Map<Slot, string>;
   /** Next slot of each node, as of its last step. */
   readonly applied: Map<NodeId, Slot>;
@@ -57,14 +57,14 @@ export function createOpinion(): Opinion {
 
 type Votes = {
   readonly disks: Map<NodeId, string>;
-  /** By slot and ballot: the value, and who has it on disk as `node disk`. */
+  /** By slot and ballot: the value, and the nodes that have persisted it, each as `node disk`. */
   readonly accepted: Map<string, { readonly value: string; readonly by: Set<string> }>;
-  /** By ballot and by seat: the disk that used it. */
+  /** By ballot and by member id: the node and disk that used it. */
   readonly owners: Map<string, string>;
   readonly digests: Map<Slot, number>;
   /** Digest of the whole state, members too, by the slot of a snapshot. */
   readonly states: Map<Slot, number>;
-  /** By disk. */
+  /** The rounds, promises and votes that were sent from each disk. */
   readonly told: Map<string, Told>;
 };
 
@@ -77,7 +77,7 @@ function fold(opinion: Opinion & Votes, record: TraceRecord): void {
   if (record.input.type === 'boot') {
     opinion.applied.delete(record.node);
     remembers(opinion, record.node, record.input.recovered);
-    // Of what a killed node wrote last it told nobody, and yet it may be there.
+    // The last write of a killed node may be on disk although its step was never reported.
     const disk = opinion.disks.get(record.node) ?? '';
     for (const one of record.input.recovered) foldAccepted(opinion, record.node, disk, one);
   }
@@ -87,7 +87,9 @@ function fold(opinion: Opinion & Votes, record: TraceRecord): void {
   }
 }
 
-/** What was told from a disk: its promise, its round, and by slot the ballot of its vote. */
+/**
+ * The state that a node has revealed from one disk: its promise, its round, and the ballot of its vote in each slot.
+ */
 type Told = { promised: Ballot | null; round: number; readonly votes: Map<number, Ballot> };
 
 const toldFrom = ({ told, disks }: Votes, node: NodeId): Told => {
@@ -113,7 +115,7 @@ function foldTold(opinion: Votes, node: NodeId, effect: Effect): void {
   }
 }
 
-/** A node that starts knows all that it ever told from this disk. */
+/** Asserts that a starting node has recovered every round, promise and vote that it ever sent from this disk. */
 function remembers(opinion: Votes, node: NodeId, recovered: readonly PersistRecord[]): void {
   const told = toldFrom(opinion, node);
   const known: Told & { below: number } = { promised: null, round: 0, votes: new Map(), below: 0 };
@@ -197,7 +199,7 @@ function foldAccepted(opinion: Opinion & Votes, node: NodeId, disk: string, reco
   }
 }
 
-/** The members of the slot's own configuration that hold it at this ballot are a quorum. */
+/** Asserts that a quorum of the slot's configuration has persisted this value at this ballot. */
 function foldCounted(opinion: Opinion & Votes, slot: Slot, { ballot, value }: Proposal): void {
   const configuration = [...opinion.configurations.values()]
     .sort((a, b) => a.number - b.number)

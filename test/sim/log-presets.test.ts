@@ -40,7 +40,7 @@ const effectsOf = <Type extends Effect['type']>({ told }: Show, type: Type) =>
 /** Nodes that led, in turn. */
 const leaders = (show: Show): NodeId[] => effectsOf(show, 'adopted').map(({ node }) => node);
 
-/** Slots below this one are applied at the node. */
+/** Returns the slot below which the node has applied all slots. */
 const appliedAt = (show: Show, node: number): number =>
   Math.max(-1, ...effectsOf(show, 'applied').flatMap((told) => (told.node === node ? [told.effect.decree] : []))) + 1;
 
@@ -65,7 +65,7 @@ describe('replicas that fail', () => {
     }
   });
 
-  test('proposer-0-fails-after: what it proposed first is decided in slot 0 by another', async () => {
+  test('proposer-0-fails-after: the other replicas decide replica 0’s first proposal in slot 0', async () => {
     for (const show of await shows('proposer-0-fails-after')) {
       expect([leaders(show)[0], show.ends]).toEqual([0, ['0 crashed']]);
       const first = effectsOf(show, 'propose').find(({ node, effect }) => node === 0 && effect.decree === 0);
@@ -86,21 +86,21 @@ describe('replicas that fail', () => {
   });
 });
 
-describe('members that change', () => {
+describe('membership changes', () => {
   const membersAtEnd = (show: Show): number[] =>
     effectsOf(show, 'configured')
       .at(-1)
       ?.effect.configuration.members.map(({ node }) => node) ?? [];
   const beginOfLast = (show: Show): number => effectsOf(show, 'configured').at(-1)?.effect.configuration.from ?? 0;
 
-  test('join: the newcomer becomes a member and votes', async () => {
+  test('join: the joining node becomes a member and applies later slots', async () => {
     for (const show of await shows('join')) {
       expect(membersAtEnd(show)).toEqual([0, 1, 2, 3]);
       expect(appliedAt(show, 3)).toBeGreaterThan(beginOfLast(show));
     }
   });
 
-  test('reconfigure: the newcomer takes a dead one’s place, and the log goes on without replica 1, too', async () => {
+  test('reconfigure: the joining node replaces a dead member, and the log continues after replica 1 dies', async () => {
     for (const show of await shows('reconfigure')) {
       expect([membersAtEnd(show), show.ends]).toEqual([
         [0, 1, 3],
@@ -112,7 +112,7 @@ describe('members that change', () => {
 });
 
 describe('leaders', () => {
-  test('paused-leader: another leads while 0 is halted, and clients are answered meanwhile', async () => {
+  test('paused-leader: another replica leads and answers clients while replica 0 is paused', async () => {
     for (const show of await shows('paused-leader')) {
       expect([leaders(show)[0], new Set(leaders(show)).size > 1]).toEqual([0, true]);
       const written = effectsOf(show, 'respond').filter(({ atMs }) => atMs > 2_500 && atMs < 3_500);
@@ -127,12 +127,12 @@ describe('leaders', () => {
     }
   });
 
-  test('quorum-loss: replica 2, which alone has a quorum, leads, and stays', async () => {
+  test('quorum-loss: replica 2, the only one that reaches a quorum, becomes leader and stays leader', async () => {
     for (const show of await shows('quorum-loss')) expect(leaders(show)).toEqual([0, 2]);
   });
 });
 
-test('simulation: of each key, the eleventh answer is 77', async () => {
+test('simulation: each key gets the expected eleven answers, ending with 77', async () => {
   for (const show of await shows('simulation')) {
     const keys = new Map(
       effectsOf(show, 'invoke').map(({ effect }) => [effect.sequence, effect.operation.split(' ')[1]]),

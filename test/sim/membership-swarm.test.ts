@@ -12,8 +12,8 @@ import { isDown } from '../../src/sim/nodes.js';
 import { appends as lanesOf, type Cluster, expectAllThere, expectConverged, startCluster } from './log-cluster.js';
 
 /**
- * The last four once left a leader waiting for votes that nobody gave any more, candidates that did not count a promise
- * for both seats of a node, and a newcomer without its timers.
+ * Seeds of the quick run. The last four are regression seeds. They found a leader that waited for votes which never
+ * came, candidates that did not count a promise for both member ids of a node, and a joining node without timers.
  */
 const few = [0, 1, 54, 198, 238, 295];
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? few : Array.from({ length: 300 }, (_, seed) => seed);
@@ -22,7 +22,7 @@ const turns = 14;
 const turnMs = 250;
 const appended = 180;
 
-/** One thing that happens. */
+/** Injects one random fault, repair or membership change. */
 function disturb(cluster: Cluster, random: ReturnType<typeof seededRandom>): void {
   const { world } = cluster;
   const node = replicas[random.between(0, replicas.length - 1)] ?? nodeId(1);
@@ -52,7 +52,7 @@ function disturb(cluster: Cluster, random: ReturnType<typeof seededRandom>): voi
   }
 }
 
-test.each(seeds)('whatever happens to members, the log is one, and all is answered once it heals (seed %i)', (seed) => {
+test.each(seeds)('after random faults and membership changes, logs agree and all is answered (seed %i)', (seed) => {
   const lanes = lanesOf(3, 60);
   const cluster = startCluster({
     lanes: [lanes],

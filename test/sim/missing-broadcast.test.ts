@@ -25,7 +25,7 @@ function drawCluster(seed: number): Preset {
   return parsed.preset;
 }
 
-/** What clients wait for, and how many slots each learner knows. */
+/** Tracks the pending operations of clients, and how many slots each learner has applied. */
 class Served {
   readonly #open = new Map<string, NodeId>();
   readonly #learned = new Map<NodeId, number>();
@@ -69,9 +69,9 @@ function endingOf(seed: number): Ending {
   });
 }
 
-test('what was submitted is answered and learned, or adding what the sentence names lets the cluster go on', () => {
+test('all submitted values are answered and learned, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
-  // Some clusters needed it.
+  // Some clusters must have been blocked, or the reasons would be untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -42,9 +42,9 @@ function endingOf(seed: number): Ending {
   });
 }
 
-test('whoever asked is answered, or adding what the sentence names lets the log go on', () => {
+test('every running client is answered, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
-  // Some clusters needed it.
+  // Some clusters must have been blocked, or the reasons would be untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -12,7 +12,7 @@ import { type Ending, goOnWithWhatIsMissing } from './missing.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 5_000 : 60;
 
-/** Seats apart, or friends who hold several. */
+/** Returns a random cluster, either with one role for each node or with nodes that have several roles. */
 function drawCluster(seed: number): Preset {
   const random = seededRandom(seed);
   const [proposers, acceptors] = [random.between(1, 3), random.between(0, 1) === 0 ? 3 : 5];
@@ -45,9 +45,9 @@ function endingOf(seed: number): Ending {
   });
 }
 
-test('whoever waits for a decision learns it, or adding what the sentence names lets the cluster go on', () => {
+test('running learners and clients learn the decision, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
-  // Some clusters needed it.
+  // Some clusters must have been blocked, or the reasons would be untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

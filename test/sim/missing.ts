@@ -17,7 +17,7 @@ export type Cluster = {
   readonly preset: Preset;
   readonly seed: number;
   fold(record: TraceRecord): void;
-  /** Clients that are up ask for something. */
+  /** Makes each running client send a request. */
   ask(world: World, random: Random): void;
   /** Whether every node that is up has what it waits for. */
   isServed(world: World): boolean;
@@ -26,14 +26,14 @@ export type Cluster = {
 export type Ending = {
   readonly seed: number;
   readonly isServed: boolean;
-  /** What was said while somebody waited, and what was done about it, one after the other. */
+  /** Each reported reason for being blocked, with the remedy that was applied, in order. */
   readonly told: readonly string[];
 };
 
-/** In virtual time: longer than any repair takes. */
+/** Virtual time to wait before the cluster counts as blocked. Every recovery takes less than this. */
 const patienceMs = 120_000;
 const eventsMax = 300_000;
-/** One thing may hide another: a partition is only seen once a quorum is up. */
+/** One obstacle may hide another. For example, a partition is reported only once a quorum is running. */
 const remediesMax = 6;
 
 export function goOnWithWhatIsMissing({ preset, seed, fold, ask, isServed }: Cluster): Ending {
@@ -66,7 +66,7 @@ export function goOnWithWhatIsMissing({ preset, seed, fold, ask, isServed }: Clu
   }
 }
 
-/** Some nodes are gone or paused, and some links cut, until somebody mends them. */
+/** Kills, pauses or restarts random nodes, and cuts random links. The faults last until a remedy ends them. */
 function hurt(world: World, { configuration }: Preset, random: Random): FaultSettings {
   const nodes = allNodes(configuration);
   const oneIn = random.between(2, 5);
@@ -90,7 +90,7 @@ function hurt(world: World, { configuration }: Preset, random: Random): FaultSet
   return { seed: 0, rules, groups };
 }
 
-/** Does no more than the sentence says: nodes that it names come back, or the network that it blames is whole again. */
+/** Repairs only what the sentence names: restarts or resumes the named nodes, or heals the network. */
 function remedyOf(sentence: string, { view }: BlockedReason, world: World, faults: FaultSettings): string {
   const reason = sentence.replace(/^.* is chosen, but /, '');
   if (/partition|cut links|network|can reach/.test(reason) && faults.rules.length + faults.groups.length > 0) {

@@ -16,7 +16,7 @@ import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { defaultLogProfile } from '../../src/sim/log/log-faults.js';
 import { runWithRandomFaults } from '../../src/sim/run-seed.js';
 
-/** The first violation of each property, by its seed. */
+/** Runs seeds until all `wanted` properties are violated, at most `seedsMax`. Returns the violated properties. */
 function violationsOf(
   preset: Preset,
   broken: MachineFactory,
@@ -34,7 +34,7 @@ function violationsOf(
 /** The first seed in which a client waits for ever; the quick run begins here. */
 const shownBy = 143;
 
-describe('wrong machines are caught', () => {
+describe('broken state machines are caught', () => {
   test.each<[string, MachineFactory, readonly PropertyName[]]>([
     ['an acceptor that forgets its promise on restart', forgetsOnRestart, ['promise-monotone']],
     ['a learner with a quorum of one', learnsFromOneVote, ['learned-means-chosen', 'agreement']],
@@ -44,7 +44,7 @@ describe('wrong machines are caught', () => {
     expect([...found]).toEqual(expect.arrayContaining([...wanted]));
   });
 
-  test('a leader that answers reads to the last asker, where a client hears the leader alone', () => {
+  test('a leader that answers a read to its last sender, when the client receives only from the leader', () => {
     const preset = logSwarmPreset(logBugSetupOf('reads-below-decided'), []);
     const lasting = {
       ...defaultLogProfile,

@@ -13,12 +13,12 @@ import { createWorld, loopbackPace } from '../../src/sim/world.js';
 import { presetNamed, presetsFolder } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Other tests give them many seeds, or their smaller copies. */
+/** Few seeds are enough, because other tests run the presets or their small copies with many seeds. */
 const seeds = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name);
 
 describe('presets', () => {
-  test.each(names)('%s does what it says', async (name) => {
+  test.each(names)('%s meets its expectation and violates no property', async (name) => {
     const preset = await presetNamed(name);
     for (const seed of seeds) {
       const judge = createJudge();
@@ -41,7 +41,7 @@ describe('presets', () => {
     }
   });
 
-  test('duel is one: both proposers are pre-empted, three times at least', async () => {
+  test('duel: both proposers are pre-empted, at least three times in total', async () => {
     const preset = await presetNamed('duel');
     for (let seed = 1; seed <= (isLong ? 100 : 10); seed++) {
       const preempted = recordsOf(preset, seed).flatMap((record) =>
@@ -52,7 +52,7 @@ describe('presets', () => {
     }
   });
 
-  test('crash-phase-1: all three that are to crash do', async () => {
+  test('crash-phase-1: all three planned crashes happen', async () => {
     const preset = await presetNamed('crash-phase-1');
     for (let seed = 1; seed <= (isLong ? 20 : 5); seed++) {
       const crashed = recordsOf(preset, seed).flatMap((record) =>
@@ -63,7 +63,7 @@ describe('presets', () => {
   });
 });
 
-/** Of a run until its expectation is settled. */
+/** Returns the records of a run, up to the point at which its expectation is met or has failed. */
 function recordsOf(preset: Preset, seed: number): readonly TraceRecord[] {
   const records: TraceRecord[] = [];
   const expectation = createExpectation();

@@ -21,7 +21,7 @@ const seeds = process.env.PAXOS_TUI_LONG === undefined ? [1] : Array.from({ leng
 
 const lossy: ClusterOptions['rules'] = [{ ...noFault, lossRatio: 0.1, duplicateRatio: 0.1 }];
 
-/** Sends an operation through the first client and answers its result. */
+/** Sends an operation through the first client, and returns its result. */
 function ask(cluster: Cluster, operation: string, withinMs = 20_000): string {
   const { world, opinion } = cluster;
   const before = new Set(opinion.answers.keys());
@@ -45,7 +45,7 @@ const nodesOf = (cluster: Cluster): readonly number[] => newest(cluster)?.member
 const inForce = (cluster: Cluster): boolean =>
   Math.max(...cluster.opinion.applied.values()) > (newest(cluster)?.from ?? Number.POSITIVE_INFINITY);
 
-test.each(seeds)('a node joins under load, gets its vote from the log, and no answer is lost (seed %i)', (seed) => {
+test.each(seeds)('a node joins under load and becomes a member, and no answer is lost (seed %i)', (seed) => {
   const lanes = appends(3, 40);
   const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)] }, rules: lossy, seed });
   runToAnswers(cluster, 20);
@@ -56,7 +56,7 @@ test.each(seeds)('a node joins under load, gets its vote from the log, and no an
   expectConverged(cluster, [1, 2, 3, 4]);
 });
 
-test('a member that no node is takes no part, and the others go on', () => {
+test('the cluster continues after it adds a member that does not exist', () => {
   const cluster = startCluster({ lanes: [[['members add 77:0123456789abcdef', 'append k0 0,']]] });
   runToAnswers(cluster, 2);
   expect(nodesOf(cluster)).toEqual([1, 2, 3, 77]);
@@ -78,7 +78,7 @@ test.each(seeds)('a dead member is replaced, and then another one may die (seed 
   expectConverged(cluster, [2, 4]);
 });
 
-/** Whoever took over last. */
+/** Returns the node that most recently became leader. */
 const leaderOf = ({ records }: Cluster): number => {
   const leads = (record: TraceRecord): boolean =>
     record.kind === 'step' && record.effects.some(({ type }) => type === 'adopted');
@@ -88,8 +88,8 @@ const leaderOf = ({ records }: Cluster): number => {
 
 const draws = process.env.PAXOS_TUI_LONG === undefined ? 4 : 300;
 
-test('a leader in office needs a phase-2 quorum alone, also one whose seat was removed', () => {
-  // Members end in an order drawn from a seed, until no election can be won any more.
+test('an elected leader needs only a phase-2 quorum, even if it was removed from the members', () => {
+  // Members are killed in random order, until too few are left to win an election.
   for (let seed = 1; seed <= draws; seed++) {
     const random = seededRandom(seed);
     const size = random.between(4, 6);
@@ -113,7 +113,7 @@ test('a leader in office needs a phase-2 quorum alone, also one whose seat was r
   }
 });
 
-test('a newcomer is of use whoever lets it in, and whoever ends then', () => {
+test('a joining node can replace the member that answered its join and then died', () => {
   for (let seed = 1; seed <= 2 * draws; seed++) {
     const random = seededRandom(seed);
     const members = [1, 2, 3].map(nodeId);
@@ -123,7 +123,7 @@ test('a newcomer is of use whoever lets it in, and whoever ends then', () => {
     const cluster = startCluster({ lanes: [[['put a 0']]], log, events, seed });
     const { world } = cluster;
     runToAnswers(cluster, 1);
-    // The first members are over, and some replicas have forgotten them.
+    // This change ends configuration 0, which some replicas then drop during compaction.
     expect(ask(cluster, 'members quorums 2+2')).toMatch(/^members/);
     for (let more = random.between(0, 9); more > 0; more--) ask(cluster, `put a ${more}`);
     for (const node of members) if (random.between(0, 1) === 0) world.act({ type: 'restart', node, wipe: false });
@@ -134,7 +134,7 @@ test('a newcomer is of use whoever lets it in, and whoever ends then', () => {
     pass(cluster, random.between(0, 500));
     world.act({ type: 'kill', node: nodeId(first) });
     world.act({ type: 'partition', groups: [] });
-    pass(cluster, 2_000); // Whoever leads now has to hear the newcomer.
+    pass(cluster, 2_000); // The new leader must receive a message from the joining node.
     expect(ask(cluster, `members add 4 remove ${first}`), `seed ${seed}`).toMatch(/^members/);
     world.act({ type: 'kill', node: nodeId(second) });
     expect(ask(cluster, 'put a end'), `seed ${seed}`).toBe('ok');
@@ -147,7 +147,7 @@ const lose = ({ world }: Cluster, types: readonly PaxosMessageType[], to: number
   world.setFaults(types.length === 0 ? [] : [rule], []);
 };
 
-test('one that has a seat and was not let in yet is of use as soon as it is', () => {
+test('a node that became a member before it received a join-reply votes as soon as it receives one', () => {
   for (let seed = 1; seed <= 2 * draws; seed++) {
     const random = seededRandom(seed);
     const events: ClusterOptions['events'] = [{ atMs: 0, action: { type: 'kill', node: nodeId(4) } }];
@@ -160,7 +160,7 @@ test('one that has a seat and was not let in yet is of use as soon as it is', ()
     const leader = leaderOf(cluster);
     const other = leader === 1 ? 2 : 1;
     expect(ask(cluster, `members add 4 remove ${other}`), `seed ${seed}`).toMatch(/^members/);
-    lose(cluster, ['join-reply'], 4); // It is told what was decided.
+    lose(cluster, ['join-reply'], 4); // Node 4 now receives heartbeats and accepts.
     pass(cluster, random.between(100, 500));
     for (const node of [other, leader]) world.act({ type: 'kill', node: nodeId(node) });
     lose(cluster, []);
@@ -168,7 +168,7 @@ test('one that has a seat and was not let in yet is of use as soon as it is', ()
   }
 });
 
-test('the last member goes on, though it hears of that only while it campaigns', () => {
+test('the only remaining member becomes leader, although it learns of the change only during its campaign', () => {
   for (let seed = 1; seed <= 2 * draws; seed++) {
     const random = seededRandom(seed);
     const cluster = startCluster({ lanes: [[['put a 0']]], log: { window: 2 }, seed });
@@ -207,7 +207,7 @@ test.each(seeds)('two changes at once are both carried out, the second on top of
   expectConverged(cluster, [1, 2, 3, 4, 5]);
 });
 
-test.each(seeds)('a wiped member comes back as a joiner, and gets a seat that was never used (seed %i)', (seed) => {
+test.each(seeds)('a wiped member returns as a joining node, and gets an unused member id (seed %i)', (seed) => {
   const lanes = appends(2, 60);
   const cluster = startCluster({ lanes: [lanes], seed });
   const { world, opinion } = cluster;
@@ -228,7 +228,7 @@ test.each(seeds)('a wiped member comes back as a joiner, and gets a seat that wa
   expect(opinion.configurations.size).toBe(2);
 });
 
-test.each(seeds)('{1,2,3} becomes {3,4,5}, and then 1 and 2 may go (seed %i)', (seed) => {
+test.each(seeds)('{1,2,3} becomes {3,4,5}, and then 1 and 2 may be switched off (seed %i)', (seed) => {
   const lanes = appends(2, 60);
   const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4), nodeId(5)] }, seed });
   const { world } = cluster;
@@ -244,7 +244,7 @@ test.each(seeds)('{1,2,3} becomes {3,4,5}, and then 1 and 2 may go (seed %i)', (
   expectConverged(cluster, [3, 4, 5]);
 });
 
-test.each(seeds)('a newcomer that comes after two changes makes them again from the log (seed %i)', (seed) => {
+test.each(seeds)('a node that joins after two changes rebuilds them from the log (seed %i)', (seed) => {
   const lanes = appends(2, 40);
   const cluster = startCluster({
     lanes: [lanes],
@@ -269,7 +269,7 @@ test.each(seeds)('a newcomer that comes after two changes makes them again from 
   expectConverged(cluster, [2, 3, 5]);
 });
 
-test.each(seeds)('a joiner that is far behind gets the state, not the slots (seed %i)', (seed) => {
+test.each(seeds)('a joining node that is far behind installs a snapshot (seed %i)', (seed) => {
   const lanes = appends(2, 60);
   const events: ClusterOptions['events'] = [{ atMs: 0, action: { type: 'kill', node: nodeId(4) } }];
   const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)], snapshotEvery: 10 }, events, seed });
@@ -285,7 +285,7 @@ test.each(seeds)('a joiner that is far behind gets the state, not the slots (see
 });
 
 test.each(seeds)(
-  'a state of many parts arrives while the cluster goes on and takes more snapshots (seed %i)',
+  'a snapshot of many parts arrives while the cluster continues and takes more snapshots (seed %i)',
   (seed) => {
     const big = Array.from({ length: 40 }, (_, index) => `put big${index} ${'x'.repeat(3000)}`);
     const lanes = [big, ...appends(2, 80)];
@@ -324,7 +324,7 @@ test.each(seeds)('quorums 1+3: one promise elects, and nothing is decided until 
   expectConverged(cluster, [1, 2, 3]);
 });
 
-test.each(seeds)('a node that is a member before it has the state votes only once it has it (seed %i)', (seed) => {
+test.each(seeds)('a node that is added while it is down installs a snapshot, and then votes (seed %i)', (seed) => {
   const lanes = appends(2, 80);
   const cluster = startCluster({ lanes: [lanes], log: { joiners: [nodeId(4)], snapshotEvery: 10 }, seed });
   const { world, opinion } = cluster;

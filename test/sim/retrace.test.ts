@@ -19,7 +19,7 @@ async function recorded(seed: number, machine: (options: MachineOptions) => Mach
   return records;
 }
 
-/** A vote that says nothing of its durability. */
+/** A broken acceptor that votes without persisting the vote. */
 function forgetsToPersistVotes(options: MachineOptions): Machine {
   const machine = createMachine(options);
   return {
@@ -29,17 +29,17 @@ function forgetsToPersistVotes(options: MachineOptions): Machine {
 }
 
 describe('a trace', () => {
-  test('of this core, under all kinds of faults, has the same effects step for step', async () => {
+  test('of the correct code, under random faults, is replayed with the same effects in every step', async () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const records = await recorded(seed, createMachine);
       const steps = records.filter(({ kind }) => kind === 'step').length;
-      // What a recording holds went through a file.
+      // A round trip through JSON, as for the records of a recording.
       const read = records.map((record) => JSON.parse(JSON.stringify(record)) as TraceRecord);
       expect(retrace(read, createMachine)).toEqual({ comparedSteps: steps, skippedSteps: 0, difference: null });
     }
   });
 
-  test('of another core differs at the first step that this one takes otherwise', async () => {
+  test('of a broken version is reported at the first step whose effects differ', async () => {
     const records = await recorded(1, forgetsToPersistVotes);
     const { difference } = retrace(records, createMachine);
     expect(difference?.record.input).toMatchObject({ type: 'message', message: { type: 'accept' } });

@@ -15,7 +15,7 @@ import { presetNamed } from './judged.js';
 const run3 = await presetNamed('run3');
 const ignore = (): void => {};
 
-/** A learner that takes the first vote for the whole quorum. */
+/** A learner that decides on the first vote instead of waiting for a quorum. */
 function learnsFromOneVote(options: MachineOptions): Machine {
   const machine = createMachine(options);
   if (!options.configuration.learners.includes(options.self)) return machine;
@@ -38,7 +38,7 @@ function neverAccepts(options: MachineOptions): Machine {
   };
 }
 
-/** Machines of one world share a counter with those of the next, so that no two runs are alike. */
+/** Creates nondeterministic machines. They share a counter across runs, so two runs of the same seed differ. */
 function createForgetfulMachines(): (options: MachineOptions) => Machine {
   let steps = 0;
   return (options) => {
@@ -52,7 +52,7 @@ function createForgetfulMachines(): (options: MachineOptions) => Machine {
   };
 }
 
-/** Writes into a message that others receive, too. */
+/** A broken node that mutates a message which other nodes also receive. */
 function scribbles(options: MachineOptions): Machine {
   const machine = createMachine(options);
   return {
@@ -78,7 +78,7 @@ describe('a seed', () => {
     expect(new Set(hashes).size).toBe(3);
   });
 
-  test('gives the same trace over bytes and with datagrams handed on as they are', async () => {
+  test('gives the same trace whether or not messages are encoded as bytes', async () => {
     for (const preset of await Promise.all(['run', 'run2', 'run3', 'duel'].map(presetNamed))) {
       for (let seed = 1; seed <= 2; seed++) {
         const { hash } = runWithRandomFaults({ preset, seed, createMachine, onRecord: ignore });
@@ -91,13 +91,13 @@ describe('a seed', () => {
     }
   });
 
-  test('does not depend on the seed that the preset brings', () => {
+  test('overrides the seed of the preset', () => {
     const other = { ...run3, seed: run3.seed + 1 };
     const { hash } = runWithRandomFaults({ preset: run3, seed: 5, createMachine, onRecord: ignore });
     expect(hashRandomRun({ preset: other, seed: 5, createMachine })).toBe(hash);
   });
 
-  test('ends with the record of its end, which counts on from the supervisor’s last', () => {
+  test('ends its trace with an end record, which has the supervisor’s next sequence number', () => {
     const records: TraceRecord[] = [];
     runPreset({ preset: run3, seed: 1, createMachine, onRecord: (record) => records.push(record) });
     const supervisors = records.filter(({ node }) => node === null);
@@ -105,7 +105,7 @@ describe('a seed', () => {
     expect(supervisors.map(({ sequence }) => sequence)).toEqual(supervisors.map((_, place) => place));
   });
 
-  test('under random faults is long: many decrees, each decided once its faults are over', () => {
+  test('under random faults runs many decrees, and decides each once its faults have ended', () => {
     const trial = runWithRandomFaults({ preset: run3, seed: 1, createMachine, onRecord: ignore });
     expect(trial.events).toBeGreaterThanOrEqual(singleDecreeEventsMin);
     expect(trial.decrees).toBeGreaterThan(3);
@@ -113,42 +113,42 @@ describe('a seed', () => {
   });
 });
 
-describe('what goes wrong fails its seed', () => {
+describe('failures of a seed', () => {
   const seeds = Array.from({ length: 12 }, (_, place) => place + 1);
 
-  test('a violated property', () => {
+  test('a violated property fails the seed', () => {
     const reports = seeds.map((seed) => runSeed({ preset: run3, seed, createMachine: learnsFromOneVote }, false));
     const { failures } = reports.reduce(addReports, emptyReport);
     const found = failures.flatMap(({ trial }) => trial.verdict.violations.map(({ property }) => property));
     expect(found).toContain('learned-means-chosen');
   });
 
-  test('a decree that is owed and not decided', () => {
+  test('a decree that should be decided but is not fails the seed', () => {
     const { failures } = runSeed({ preset: run3, seed: 1, createMachine: neverAccepts }, false);
     const text = expect.stringMatching(/^decree \d+ was not decided; this was checked \d+ ms after the faults stopped/);
     expect(failures[0]?.trial.outcome).toEqual({ state: 'failed', text });
   });
 
-  test('but not a decree that nobody proposes anything for: it is owed to nobody', () => {
+  test('an undecided decree does not fail the seed if no client has a value', () => {
     const idle: Preset = { ...run3, clients: run3.clients.map((client) => ({ ...client, value: null })) };
     const trials = seeds.map((seed) => runWithRandomFaults({ preset: idle, seed, createMachine, onRecord: ignore }));
     expect(trials.filter(({ outcome, verdict }) => outcome.state !== 'held' || verdict.state !== 'holds')).toEqual([]);
     expect(trials.map(({ stuck }) => stuck)).toContain('no client has a value: propose one with p');
   });
 
-  test('a second run that differs from the first', () => {
+  test('a second run that differs from the first fails the seed', () => {
     const report = runSeed({ preset: run3, seed: 1, createMachine: createForgetfulMachines() }, true);
     expect(report).toMatchObject({ seeds: 1, repeated: 1 });
     expect(report.failures[0]?.otherHash).toMatch(/^[0-9a-f]{16}$/);
     expect(report.failures[0]?.otherHash).not.toBe(report.failures[0]?.trial.hash);
   });
 
-  test('a node that writes into a message which others receive, too', () => {
+  test('a node that mutates a message which other nodes also receive fails the seed', () => {
     const { failures } = runSeed({ preset: run3, seed: 1, createMachine: scribbles }, true);
     expect(failures[0]?.otherHash).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  test('and nothing fails where the core is right', () => {
+  test('no seed fails if the protocol code is correct', () => {
     const report = seeds.map((seed) => runSeed({ preset: run3, seed, createMachine }, seed < 5)).reduce(addReports);
     expect(report).toMatchObject({ seeds: 12, repeated: 4, failures: [] });
   });

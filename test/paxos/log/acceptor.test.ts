@@ -20,7 +20,7 @@ const p1a = (round: number, from = 0) =>
   ({ type: 'slot-prepare', ballot: ballot(round, one), from: slot(from) }) as const;
 
 describe('a promise', () => {
-  test('covers all slots: a lower ballot is refused everywhere, and a refusal is no vote', () => {
+  test('covers all slots: an accept with a lower ballot is rejected in any slot, and gets no vote', () => {
     const stand = new ReplicaStand(two).hear(one, p1a(5));
     expect(stand.of('persist').map(({ record }) => record)).toEqual([{ type: 'log-promised', ballot: ballot(5, one) }]);
     stand.hear(three, proposal(ballot(4, three), 100, [put(1)]));
@@ -30,7 +30,7 @@ describe('a promise', () => {
     ]);
   });
 
-  test('is repeated for the same ballot without a second writing, and with the same cut', () => {
+  test('is resent unchanged for a repeated prepare, without a second disk write', () => {
     const stand = new ReplicaStand(two).hear(one, p1a(5));
     const before = stand.sent('slot-promise');
     stand.hear(one, p1a(5));
@@ -38,7 +38,7 @@ describe('a promise', () => {
     expect(stand.sent('slot-promise')).toEqual(before);
   });
 
-  test('larger than a datagram comes in parts of one cut, which together leave nothing out', () => {
+  test('that exceeds a datagram is split into parts with the same state version, which report all values', () => {
     const stand = new ReplicaStand(two);
     const values = Array.from({ length: 12 }, (_, at) => put(at + 1, 'v'.repeat(5000)));
     for (const [at, value] of values.entries()) stand.hear(three, proposal(ballot(1, three), at, [value]));
@@ -52,8 +52,8 @@ describe('a promise', () => {
   });
 
   test.each([
-    ['from a node that does not hold its seat', three, undefined],
-    ['from another disk of the node that does', one, 'eeeeeeeeeeeeeeee'],
+    ['that is sent by a node which does not own it', three, undefined],
+    ['that is sent by its owner, but from another disk', one, 'eeeeeeeeeeeeeeee'],
   ])('is not given to a ballot %s', (_name, from, disk) => {
     const stand = new ReplicaStand(two).hear(from, p1a(5), disk ?? diskOf(from));
     expect(stand.sent('slot-promise')).toEqual([]);
@@ -62,7 +62,7 @@ describe('a promise', () => {
 });
 
 describe('an accept', () => {
-  test('needs no p1a, and raises the promise, also after a restart', () => {
+  test('needs no prepare before it, and raises the promise, which survives a restart', () => {
     const stand = new ReplicaStand(two).hear(three, proposal(ballot(3, three), 0, [put(1), put(2)]));
     expect(stand.sent('slot-accepted')).toMatchObject([{ to: [three], message: { first: 0, count: 2 } }]);
     const again = new ReplicaStand(two, stand.written).hear(one, p1a(2));
@@ -77,14 +77,14 @@ describe('an accept', () => {
     expect(stand.of('persist')).toEqual([]);
   });
 
-  test('of a second value in one ballot and slot is refused', () => {
+  test('with a second value for the same ballot and slot is ignored', () => {
     const stand = new ReplicaStand(two).hear(three, proposal(ballot(3, three), 0, [put(1)]));
     stand.hear(three, proposal(ballot(3, three), 0, [put(2)]));
     expect(stand.sent('slot-accepted')).toEqual([]);
     expect(stand.of('ignored')).toHaveLength(1);
   });
 
-  test('of slots of which the first are forgotten is one of the others, and tells what was decided there', () => {
+  test('gets votes only for slots that are not compacted, and a snapshot for the compacted slots', () => {
     const values = [1, 2, 3, 4, 5, 6, 7].map((sequence) => put(sequence));
     const stand = new ReplicaStand(two, [founded], { snapshotEvery: 2 });
     stand.hear(three, proposal(ballot(3, three), 0, values.slice(0, 6))).hear(three, heartbeat(ballot(3, three), 6));
@@ -99,7 +99,7 @@ describe('an accept', () => {
     expect(stand.sent('snapshot')).toHaveLength(1);
   });
 
-  test('is no business of a node that is no member', () => {
+  test('gets no vote from a node that is not a member, and a prepare gets no promise', () => {
     const stand = new ReplicaStand(two, [founded]).hear(one, p1a(5));
     expect(stand.sent('slot-promise')).toHaveLength(1);
     const other = new ReplicaStand(joiner, [founded], { joiners: [joiner] });
@@ -109,8 +109,8 @@ describe('an accept', () => {
   });
 });
 
-describe('a leader’s word on what is decided', () => {
-  test('turns only what was accepted at its own ballot into decisions; the rest is asked for', () => {
+describe('a leader’s report of which slots are decided', () => {
+  test('does not decide a value that was accepted at another ballot; the replica requests the decision', () => {
     const stand = new ReplicaStand(three).hear(one, proposal(ballot(1, one), 0, [put(1, 'lost')]));
     stand.hear(two, heartbeat(ballot(2, two), 1));
     expect(stand.of('decide')).toEqual([]);
@@ -127,13 +127,13 @@ describe('a leader’s word on what is decided', () => {
     expect(again.of('applied')).toMatchObject(stand.of('applied'));
   });
 
-  test('also decides what arrives after it', () => {
+  test('also decides values whose accepts arrive after the report', () => {
     const stand = new ReplicaStand(three).hear(one, heartbeat(ballot(1, one), 2));
     stand.hear(one, proposal(ballot(1, one), 1, [put(2)])).hear(one, proposal(ballot(1, one), 0, [put(1)]));
     expect(stand.of('applied').map(({ decree }) => decree)).toEqual([0, 1]);
   });
 
-  test('of a ballot below the promise is refused', () => {
+  test('is rejected if its ballot is lower than the promise', () => {
     const stand = new ReplicaStand(three).hear(one, p1a(5)).hear(two, heartbeat(ballot(4, two), 0));
     expect(stand.sent('replica-status')).toEqual([]);
     expect(stand.sent('slot-rejected')).toMatchObject([{ to: [two] }]);

@@ -1,9 +1,10 @@
+/** The text formats of answers, commands and saved fields: round trips and invalid input. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { commandsOf, formatCommand, formatAnswer, answersOf } from '../../../src/paxos/command.js';
 import { formatField, parseFields } from '../../../src/paxos/base-36.js';
 
-test('two answers read as sequence, length and result', () => {
+test('an answer is formatted as sequence number, length and result', () => {
   const text = formatAnswer(36, 'ok') + formatAnswer(7, 'it is "3:4:x"');
   expect(text).toBe('10:2:ok7:d:it is "3:4:x"');
   expect(answersOf(text)).toEqual([
@@ -15,7 +16,7 @@ test('two answers read as sequence, length and result', () => {
 const text = fc.string({ unit: fc.constantFrom('0', 'a', ':', '.', ' ', 'é', '\ud83d') });
 const number = fc.integer({ min: 1, max: 0xffff_ffff });
 
-test('answers, commands and saved fields come back as they were written', () => {
+test('answers, commands and saved fields survive a round trip', () => {
   const answers = fc.array(fc.record({ sequence: number, result: text }));
   fc.assert(
     fc.property(answers, (some) => {
@@ -39,7 +40,7 @@ test('answers, commands and saved fields come back as they were written', () => 
 
 const garbage = fc.string({ unit: fc.constantFrom('0', '1', 'z', ':', '.', '-', '+', ' ', 'A', 'é') });
 
-test('no text from the wire throws; what is read says the same when it is written', () => {
+test('answersOf() never throws, and the answers that it parses survive a round trip', () => {
   fc.assert(
     fc.property(garbage, (text) => {
       const answers = answersOf(text);
@@ -52,12 +53,12 @@ test('no text from the wire throws; what is read says the same when it is writte
 });
 
 test.each([
-  ['an end without a colon', '1:2'],
-  ['a result that is cut', '1:3:ok'],
+  ['a missing colon after the length', '1:2'],
+  ['a truncated result', '1:3:ok'],
   ['a sequence number 0', '0:2:ok'],
   ['a number with a sign', '-1:2:ok'],
   ['a number of nine digits', '000000001:2:ok'],
-  ['a length that is none', '1:!:ok'],
-])('%s is no answer', (_what, text) => {
+  ['a length that is not a number', '1:!:ok'],
+])('answersOf() returns null for %s', (_what, text) => {
   expect(answersOf(text)).toBeNull();
 });

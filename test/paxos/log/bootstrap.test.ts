@@ -1,3 +1,4 @@
+/** Bootstrap of a replicated log: when the seed creates the first configuration, and how other replicas join. */
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type NodeId } from '../../../src/paxos/ballot.js';
 import type { Effect } from '../../../src/paxos/effect.js';
@@ -47,7 +48,7 @@ const told = (effects: readonly Effect[]) =>
     return effect.type === 'persist' ? `persist ${effect.record.type}` : effect.type;
   });
 
-/** What a replica without members gets from another: its disk is heard of with every word. */
+/** Delivers a message to a replica that does not know the members. Every message also records the sender's disk id. */
 const hear = (
   bootstrap: Bootstrap,
   from: number,
@@ -62,7 +63,7 @@ const hear = (
   return { ...answer, effects: [...effects, ...answer.effects] };
 };
 
-test('the Seed founds the cluster once all first members said twice, from one disk, that they know none', () => {
+test('the seed creates the cluster once each initial member has replied bootstrap-empty twice, from one disk', () => {
   const { initializer, effects } = start(1);
   expect(told(effects)).toEqual(['blocked 2,3', 'join to 2,3,4', 'bootstrap-probe 1 to 2,3', 'set-timer']);
   expect(told(hear(initializer, 3, 'join').effects)).toEqual(['bootstrap-probe 1 to 3']);
@@ -84,7 +85,7 @@ test('the Seed founds the cluster once all first members said twice, from one di
   ]);
 });
 
-test('a first member that comes with another disk between the rounds is asked once more', () => {
+test('the seed probes a third time if an initial member changes its disk between the rounds', () => {
   const { initializer } = start(1);
   for (const from of [2, 3]) hear(initializer, from, 'bootstrap-empty');
   hear(initializer, 2, 'bootstrap-empty', { round: 2, disk: 'new' });
@@ -94,7 +95,7 @@ test('a first member that comes with another disk between the rounds is asked on
   expect(configurations?.[0]?.members[1]?.disk).toBe('new');
 });
 
-test('neither asking to join nor an answer to an earlier start or round counts for the founding', () => {
+test('the seed counts neither a join nor a reply that belongs to another start or round', () => {
   const { initializer } = start(1);
   for (const from of [2, 3]) {
     hear(initializer, from, 'join');
@@ -108,7 +109,7 @@ test('neither asking to join nor an answer to an earlier start or round counts f
   ]);
 });
 
-test('a Seed that hears a word of members alone founds nothing, whoever else knows none', () => {
+test('the seed creates no cluster after it receives a message that only members send', () => {
   const { initializer } = start(1);
   expect(told(hear(initializer, 2, 'pre-vote-reply').effects)).toEqual([]);
   expect(told(hear(initializer, 2, 'pre-vote').effects)).toEqual(['blocked 2']);
@@ -118,7 +119,7 @@ test('a Seed that hears a word of members alone founds nothing, whoever else kno
   expect(told(handleJoinTimer(initializer, { attempt: 0 }).effects)).toEqual(['join to 2,3,4', 'set-timer']);
 });
 
-test('a Seed says for whom it waits if one that answered does so no more', () => {
+test('the seed reports that it is blocked by a member that replied in round 1 but not in round 2', () => {
   const { initializer } = start(1);
   for (const from of [2, 3]) hear(initializer, from, 'bootstrap-empty');
   hear(initializer, 3, 'bootstrap-empty', { round: 2 });
@@ -126,13 +127,13 @@ test('a Seed says for whom it waits if one that answered does so no more', () =>
   expect(told(handleJoinTimer(initializer, { attempt: 0 }).effects)).toEqual(again);
 });
 
-test('a cluster of one is founded at once', () => {
+test('a cluster of one replica is created at once', () => {
   const { effects, configurations } = start(1, { of: { ...settings, members: [node(1)], joiners: [] } });
   expect(told(effects)).toEqual(['persist log-members', 'configured']);
   expect(configurations).toHaveLength(1);
 });
 
-test('a Seed that is the only first member founds once it has asked those that may have joined twice in vain', () => {
+test('a seed that is the only initial member creates the cluster after two joins without a reply', () => {
   const { initializer, effects, configurations } = start(1, { of: { ...settings, members: [node(1)] } });
   expect(configurations).toBeNull();
   expect(told(effects)).toEqual(['join to 4', 'set-timer']);
@@ -143,7 +144,7 @@ test('a Seed that is the only first member founds once it has asked those that m
   expect(handleJoinTimer(other, { attempt: 1 }).configurations).toBeNull();
 });
 
-test('everybody else asks all replicas again and again, waiting for the Seed', () => {
+test('any other replica keeps sending join to all replicas, and reports that it waits for the seed', () => {
   const { initializer, effects } = start(4);
   expect(told(effects)).toEqual(['blocked 1', 'join to 1,2,3', 'set-timer']);
   const again = handleJoinTimer(initializer, { attempt: 0 }).effects;
@@ -152,7 +153,7 @@ test('everybody else asks all replicas again and again, waiting for the Seed', (
   for (const from of [1, 2, 3]) expect(hear(initializer, from, 'join').effects).toEqual([]);
 });
 
-test('a Seed whose first disk is gone founds nothing and asks', () => {
+test('a seed that has lost its original disk creates no cluster and asks to join', () => {
   const { initializer, effects } = start(1, { seated: false });
   expect(told(effects)).toEqual(['blocked 2', 'join to 2,3,4', 'set-timer']);
   for (const round of [1, 2]) {
@@ -166,7 +167,7 @@ const configurations: readonly MemberConfiguration[] = [
 const known = { configurations, applied: decreeNumber(7) };
 const census = { type: 'bootstrap-probe', start: session, round: 1 } as const;
 
-test('any member answers a newcomer with all that it knows, and remembers the disk of whoever speaks', () => {
+test('a member replies to joins and probes with its configurations, and records each sender’s disk id', () => {
   const { initializer, effects } = start(3, { hasMembers: true });
   expect(effects).toEqual([]);
   const answer = (to: number) => [{ type: 'send', to: [to], message: { type: 'join-reply', ...known } }];
@@ -180,20 +181,20 @@ test('any member answers a newcomer with all that it knows, and remembers the di
   ]);
 });
 
-test('whoever knows no members says so to the start and the round that ask', () => {
+test('a replica that knows no members replies bootstrap-empty, with the probe’s start and round', () => {
   expect(handleBootstrapProbe(node(1), census, null)).toEqual([
     { type: 'send', to: [1], message: { type: 'bootstrap-empty', start: session, round: 1 } },
   ]);
 });
 
-test('a newcomer that waits for a snapshot neither welcomes anybody nor says that there are no members', () => {
+test('a joining node that waits for a snapshot replies neither to a join nor to a probe', () => {
   const { initializer } = start(3, { hasMembers: true });
   const nothing = { configurations: [], applied: decreeNumber(0) };
   expect(handleJoin(initializer, node(4), nothing)).toEqual([]);
   expect(handleBootstrapProbe(node(1), census, nothing)).toEqual([]);
 });
 
-test('a newcomer writes down what it was told', () => {
+test('a joining node persists the configurations from a join-reply', () => {
   expect(told(handleJoinReply(configurations).effects)).toEqual(['persist log-members', 'configured']);
   expect(handleJoinReply([])).toEqual({ effects: [], configurations: null });
 });

@@ -75,7 +75,7 @@ function ask(to: Node, operation: string): void {
   deliver();
 }
 
-test('an answered write survives a smaller distance between snapshots and the end of the first member', () => {
+test('an answered write survives a restart with a shorter snapshot interval and the first member’s shutdown', () => {
   const [r0, r1] = [new Node(nodeId(0)), new Node(nodeId(1))];
   nodes.set(r0.self, r0).set(r1.self, r1);
   r0.start(1000);
@@ -87,13 +87,13 @@ test('an answered write survives a smaller distance between snapshots and the en
   r0.expire('heartbeat');
   r0.expire('heartbeat');
   expect(r1.core.replica.learner.appliedBelow).toBe(6);
-  // It now takes a snapshot below what it has told r0.
+  // With this interval, r1 takes a snapshot at a lower slot than it has already reported to r0.
   r1.start(5);
   deliver();
   ask(r0, 'members add 1 remove 0');
   for (let turn = 0; turn < 6; turn++) r0.expire('heartbeat');
   expect(answers.at(-1)).toContain('members 1 from slot');
-  // The answer allows to switch it off.
+  // After this answer, users may switch r0 off.
   nodes.delete(r0.self);
   const { appliedBelow } = r1.core.replica.learner;
   r1.start(5);

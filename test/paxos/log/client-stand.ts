@@ -19,7 +19,7 @@ export type Script = {
   readonly afterMs?: number;
   readonly batchMax?: number;
   readonly replicas?: number;
-  /** Of the n-th datagram, counted from 0 in both directions. */
+  /** Whether the n-th datagram is lost. Datagrams in both directions are counted together, from 0. */
   readonly isLost?: (datagram: number) => boolean;
 };
 
@@ -34,11 +34,11 @@ export class ClientStand {
   readonly executor;
   readonly sent: Sent[] = [];
   readonly effects: Effect[] = [];
-  /** Operations as they were executed. */
+  /** The executed operations, in order. */
   readonly executed: string[] = [];
   nowMs = 0;
   leader: NodeId | null = nodeId(0);
-  /** Whom the others name; null where they know nobody. */
+  /** The leader that the other replicas name in redirects; null if they know no leader. */
   named: NodeId | null = nodeId(0);
   readonly dead = new Set<NodeId>();
   #datagrams = 0;
@@ -77,7 +77,7 @@ export class ClientStand {
     this.#due.splice(place < 0 ? this.#due.length : place, 0, { atMs, act });
   }
 
-  /** Until nothing is left to happen, or until a time. */
+  /** Runs until no event is left, or until `untilMs`. */
   run(untilMs = Number.POSITIVE_INFINITY): this {
     for (let next = this.#due[0]; next !== undefined && next.atMs <= untilMs; next = this.#due[0]) {
       this.#due.shift();

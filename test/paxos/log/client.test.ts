@@ -1,3 +1,4 @@
+/** The client of a replicated log, with scripted replicas: workloads, redirects, resends, failover and sessions. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
@@ -37,7 +38,7 @@ test('lanes do not wait for each other', () => {
   expect(stand.nowMs).toBeLessThan(400);
 });
 
-test('a follower names the leader, who is asked at once and from then on', () => {
+test('after a redirect, the client sends this request and later ones to the leader', () => {
   const stand = new ClientStand({});
   stand.leader = nodeId(2);
   stand.named = nodeId(2);
@@ -49,7 +50,7 @@ test('a follower names the leader, who is asked at once and from then on', () =>
   expect(stand.resultsOf()).toEqual(['ok', 'ok']);
 });
 
-test('a wished replica is asked first', () => {
+test('the client first asks the replica that the user chose', () => {
   const stand = new ClientStand({});
   stand.user('put a 1', nodeId(1));
   stand.run();
@@ -57,7 +58,7 @@ test('a wished replica is asked first', () => {
   expect(stand.executed).toEqual(['put a 1']);
 });
 
-test('replicas that name each other do not keep the client running', () => {
+test('the client limits its requests when replicas redirect it to each other', () => {
   const stand = new ClientStand({ replicas: 2 });
   stand.leader = null;
   stand.at(0, () => stand.user('put a 1'));
@@ -69,7 +70,7 @@ test('replicas that name each other do not keep the client running', () => {
   expect(stand.sent.length).toBeLessThan(60);
 });
 
-test('a silent leader is asked again, then the next one, then all; and the client says that it moves on', () => {
+test('without a reply, the client retries the leader, reports a failover to the next replica, then asks all', () => {
   const stand = new ClientStand({});
   stand.user('get a');
   stand.run();
@@ -100,7 +101,7 @@ test('a silent leader is asked again, then the next one, then all; and the clien
   expect(stand.executed).toEqual(['put a 1']);
 });
 
-test('a client that is told that nobody leads asks again soon, and not only when an answer is overdue', () => {
+test('a client retries sooner after a redirect that names no leader than after no reply at all', () => {
   const overdue = new ClientStand({});
   overdue.dead.add(nodeId(0));
   const turnedAway = new ClientStand({});
@@ -114,7 +115,7 @@ test('a client that is told that nobody leads asks again soon, and not only when
   expect(late).toBeGreaterThan(soon ?? 0);
 });
 
-test('a client that nobody ever answered asks all at its first resend', () => {
+test('a client that has never received a reply sends its first retry to all replicas', () => {
   const stand = new ClientStand({});
   stand.dead.add(nodeId(0));
   stand.leader = nodeId(2);
@@ -129,7 +130,7 @@ test('a client that nobody ever answered asks all at its first resend', () => {
   expect(stand.resultsOf()).toEqual(['ok']);
 });
 
-test('an answer ends the asking: the last timer finds nothing to do', () => {
+test('the client does not resend a request that was answered', () => {
   const stand = new ClientStand({});
   stand.user('get a');
   stand.run();
@@ -137,7 +138,7 @@ test('an answer ends the asking: the last timer finds nothing to do', () => {
   expect(stand.nowMs).toBeLessThan(300);
 });
 
-test('what is under way goes to the next leader when the first one dies', () => {
+test('the client resends pending operations to the next leader when the first leader crashes', () => {
   const stand = new ClientStand({ workload: load({ operations: 2_000, outstanding: 50 }) });
   stand.at(100, () => {
     stand.dead.add(nodeId(0));
@@ -154,7 +155,7 @@ test('what is under way goes to the next leader when the first one dies', () => 
   expect(stand.executed).toHaveLength(2_000);
 });
 
-test('a load has no more under way than it may, and its commands share datagrams', () => {
+test('a load respects its limit of outstanding operations, and batches its commands', () => {
   const stand = new ClientStand({ workload: load({ operations: 1_000, outstanding: 100 }) }).run();
   let underWay = 0;
   let most = 0;
@@ -169,13 +170,13 @@ test('a load has no more under way than it may, and its commands share datagrams
   );
   expect(batches.map((batch) => batch?.length)).toEqual(Array.from({ length: 10 }, () => 100));
   expect(batches[0]?.every(({ operation }) => operation.length === 64)).toBe(true);
-  // The mark follows the answers.
+  // `acknowledgedUpTo` advances as the answers arrive.
   expect(batches.map((batch) => batch?.[0]?.acknowledgedUpTo)).toEqual([
     0, 100, 200, 300, 400, 500, 600, 700, 800, 900,
   ]);
 });
 
-test('no datagram has more commands or characters than it may', () => {
+test('no request exceeds the limit of commands or of characters', () => {
   const few = new ClientStand({ workload: load({ operations: 50, outstanding: 50 }), batchMax: 8 }).run();
   const long = new ClientStand({ workload: load({ operations: 50, outstanding: 50, bytes: 3_000 }) }).run();
   const commands = ({ sent }: ClientStand): string[] =>
@@ -185,7 +186,7 @@ test('no datagram has more commands or characters than it may', () => {
   expect(commands(long)).toHaveLength(10);
 });
 
-test.each(appNames)('a load of %s is the same for the same session, and as it was asked for', (app) => {
+test.each(appNames)('a load of %s is deterministic, with the requested size and share of reads', (app) => {
   const run = (): ClientStand =>
     new ClientStand({ app, workload: load({ operations: 300, readsPercent: 50, bytes: 100 }) }).run();
   const stand = run();
@@ -199,7 +200,7 @@ test.each(appNames)('a load of %s is the same for the same session, and as it wa
   expect(stand.resultsOf().filter((result) => result.startsWith('not understood'))).toEqual([]);
 });
 
-test('a load without an end goes on until it is taken away; what it began is still answered', () => {
+test('an endless load runs until it is stopped, and its pending operations are still answered', () => {
   const stand = new ClientStand({ workload: load({ operations: null }) }).run(1_000);
   stand.take({ type: 'load', workload: null });
   stand.run();
@@ -208,14 +209,14 @@ test('a load without an end goes on until it is taken away; what it began is sti
   expect(invoked).toBeGreaterThan(500);
 });
 
-test('lanes that are taken up in place of others are worked through once', () => {
+test('new lanes replace the old ones, and run once', () => {
   const stand = new ClientStand({ workload: lanes(['put old 1', 'put old 2']) }).run(20);
   stand.take({ type: 'load', workload: lanes(['append a 1', 'append a 2']) });
   stand.run();
   expect(stand.executed).toEqual(['append a 1', 'append a 2']);
 });
 
-test('the end of a session waits until all else is answered; nothing begins after it', () => {
+test('end-session waits until all pending operations are answered, and later operations are refused', () => {
   const stand = new ClientStand({ workload: load({ operations: null }) });
   stand.user('end-session');
   stand.user('put too late');
@@ -228,7 +229,7 @@ test('the end of a session waits until all else is answered; nothing begins afte
   ]);
 });
 
-test('a lane ends the session once the others have nothing left to ask', () => {
+test('end-session in a lane waits until the other lanes have finished', () => {
   const stand = new ClientStand({ workload: lanes(['end-session'], ['put a 1', 'put a 2', 'put a 3']) });
   stand.run(60_000);
   stand.user('put too late');
@@ -245,14 +246,14 @@ test.each([
   expect(stand.effects).toEqual([{ type: 'ignored', from: 9, reason }]);
 });
 
-test('an operation is one line of whole characters', () => {
+test('the client replaces line breaks and lone surrogates in an operation by spaces', () => {
   const stand = new ClientStand({ app: 'chat' });
   stand.user('Ann: a\nb\ud800c😀');
   stand.run();
   expect(stand.executed).toEqual(['Ann: a b c😀']);
 });
 
-test('in a chat only what parses as a change of the members is one', () => {
+test('in a chat, a text that begins with "members" is a message unless it is a valid membership change', () => {
   const workload = lanes(['members only']);
   const stand = new ClientStand({ app: 'chat', workload });
   for (const text of ['members of the club: meet at nine', 'members', 'members remove 2']) stand.user(text);
@@ -261,7 +262,7 @@ test('in a chat only what parses as a change of the members is one', () => {
   expect(stand.executed).toContain('members remove 2');
 });
 
-test('a change that adds a node of no replica is refused, with its disk, too', () => {
+test('the client refuses to add a node that is not a replica, with or without a disk id', () => {
   const stand = new ClientStand({});
   for (const node of ['77', '77:0123456789abcdef']) stand.user(`members remove 1 add ${node}`);
   const refused = { type: 'ignored', from: 9, reason: 'there is no replica 77 in this cluster' };
@@ -285,7 +286,7 @@ test('messages that are not for this session, or not for a client, change nothin
   expect(stand.resultsOf()).toEqual(['ok']);
 });
 
-test('whatever is lost, each operation is executed once and each answer told once', () => {
+test('under random message loss, each operation is executed once and its result is reported once', () => {
   const losses = fc.array(fc.nat(400), { maxLength: 200 });
   const shape = fc.record({ outstanding: fc.integer({ min: 1, max: 40 }), readsPercent: fc.constantFrom(0, 30) });
   fc.assert(

@@ -30,7 +30,7 @@ const canvassed = (nonce: number, hearsLeader: boolean, round: number | null = n
 });
 
 describe('a campaign', () => {
-  test('begins only when a phase-1 quorum hears no leader, and raises no ballot before', () => {
+  test('starts only when a phase-1 quorum hears no leader; the pre-vote raises no ballot', () => {
     const stand = new ReplicaStand(one).expire('election-timeout');
     const nonce = stand.sent('pre-vote')[0]?.message.nonce ?? 0;
     expect(stand.of('persist')).toEqual([]);
@@ -40,7 +40,7 @@ describe('a campaign', () => {
     expect(stand.sent('slot-prepare')).toMatchObject([{ message: { ballot: ballot(7, one) } }]);
   });
 
-  test('begins by answers to the latest question alone, and never after a leader was heard', () => {
+  test('starts only on replies to the latest pre-vote, and not after a leader’s heartbeat', () => {
     const stand = new ReplicaStand(one).expire('election-timeout');
     const nonce = stand.sent('pre-vote')[0]?.message.nonce ?? 0;
     stand.expire('election-timeout').hear(three, canvassed(nonce, false));
@@ -49,7 +49,7 @@ describe('a campaign', () => {
     expect(stand.sent('slot-prepare')).toEqual([]);
   });
 
-  test('leaves more time for the next answers once some came too late, until a leader is heard', () => {
+  test('gets a longer election timeout after late pre-vote replies, until a heartbeat arrives', () => {
     const stand = new ReplicaStand(one).expire('election-timeout');
     const nonce = stand.sent('pre-vote')[0]?.message.nonce ?? 0;
     const waits = () => stand.of('set-timer').findLast(({ timer }) => timer.type === 'election-timeout')?.minMs;
@@ -64,20 +64,20 @@ describe('a campaign', () => {
     expect(waits()).toBe(usual);
   });
 
-  test('begins only when so many answer as phase 2 takes, whatever they hear', () => {
+  test('starts only after a phase-2 quorum has replied to the pre-vote, with any answer', () => {
     const stand = new ReplicaStand(one, [foundedWith({ phase1: 1, phase2: 3 })]).expire('election-timeout');
     const nonce = stand.sent('pre-vote')[0]?.message.nonce ?? 0;
     expect(stand.hear(two, canvassed(nonce, true)).sent('slot-prepare')).toEqual([]);
     expect(stand.hear(three, canvassed(nonce, true)).sent('slot-prepare')).toHaveLength(1);
   });
 
-  test('leaves a candidate whose ballot was promised the time that it needs', () => {
+  test('gets time to win: a replica that has promised its ballot replies to pre-votes that it hears a leader', () => {
     const stand = new ReplicaStand(one).hear(two, { type: 'slot-prepare', ballot: ballot(1, two), from: slot(0) });
     stand.hear(three, { type: 'pre-vote', nonce: 1 });
     expect(stand.sent('pre-vote-reply')).toMatchObject([{ to: [three], message: { hearsLeader: true } }]);
   });
 
-  test('without a quorum of promises ends after some time', () => {
+  test('is abandoned if no quorum has promised after several resends', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     for (let sends = 1; sends <= 10; sends++) stand.expire('scout-resend');
@@ -88,7 +88,7 @@ describe('a campaign', () => {
 });
 
 describe('a leader', () => {
-  test('that no phase-2 quorum answers for a suspicion time stops its heartbeats', () => {
+  test('steps down when no phase-2 quorum replies for an election timeout (check-quorum)', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(two, heard(own, nonceOf(stand)));
@@ -103,10 +103,11 @@ describe('a leader', () => {
     expect(stand.hear(client, invoke(put(1))).sent('redirect')).toHaveLength(1);
   });
 
-  test('that waits below a compaction mark, and applies nothing, leaves its office', () => {
+  test('steps down when it lacks slots that another replica has compacted, and applies nothing', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
-    // Of an older version, which took its snapshot for its mark when it started; nobody else holds these slots.
+    // Node 2 acts like an older version, which set `compactedBelow` to its snapshot's slot at a restart. No other
+    // replica has these slots.
     stand.hear(two, promise(own, { compactedBelow: slot(3) }));
     const judge = (): void => {
       stand.expire('heartbeat').hear(three, heard(own, nonceOf(stand)));
@@ -120,7 +121,7 @@ describe('a leader', () => {
     expect(stand.hear(client, invoke(put(1))).of('propose')).toMatchObject([{ decree: 0 }]);
   });
 
-  test('that was elected while answers came late judges itself as soon as others once they follow one another', () => {
+  test('that was elected with an election backoff returns to the normal timeout once heartbeats are answered', () => {
     const stand = new ReplicaStand(one).expire('election-timeout');
     const waits = () => stand.of('set-timer').findLast(({ timer }) => timer.type === 'election-timeout')?.minMs;
     const usual = waits() ?? Number.NaN;
@@ -135,7 +136,7 @@ describe('a leader', () => {
     expect(waits()).toBe(usual);
   });
 
-  test('of a higher ballot is followed, and the own office left', () => {
+  test('steps down and follows the sender of a heartbeat with a higher ballot', () => {
     const stand = new ReplicaStand(one);
     stand.lead();
     stand.hear(two, heartbeat(ballot(5, two)));
@@ -145,12 +146,12 @@ describe('a leader', () => {
   });
 });
 
-describe('a leader whom too few answered, where phase 1 takes four of five and phase 2 two', () => {
+describe('a suspended leader, where phase 1 needs four of five members and phase 2 needs two', () => {
   const five = [1, 2, 3, 4, 5].map(nodeId);
   const members = five.map((node) => ({ node, seat: node, disk: diskOf(node) }));
   const configurations = [{ number: 0, from: slot(0), members, quorums: { phase1: 4, phase2: 2 } }];
 
-  /** It has asked whether others hear a leader. */
+  /** Returns a leader that has failed check-quorum and has just sent a pre-vote. */
   const suspended = (before: (leader: ReplicaStand, own: Ballot) => void = () => {}) => {
     const stand = new ReplicaStand(one, [{ type: 'log-members', configurations }], { members: five }).expire(
       'election-timeout',
@@ -169,7 +170,7 @@ describe('a leader whom too few answered, where phase 1 takes four of five and p
     return { stand, own, nonce: stand.sent('pre-vote')[0]?.message.nonce ?? 0 };
   };
 
-  test('goes on with its ballot and its proposals as soon as two hear nobody else', () => {
+  test('resumes with its ballot and its proposals when a phase-2 quorum hears no other leader', () => {
     const { stand, own, nonce } = suspended();
     stand.hear(two, canvassed(nonce, false));
     expect(stand.effects).toEqual([]);
@@ -180,13 +181,13 @@ describe('a leader whom too few answered, where phase 1 takes four of five and p
     expect(stand.sent('slot-accept')).toMatchObject([{ message: { ballot: own, first: 0, values: [put(1)] } }]);
   });
 
-  test('does not while the others have promised more, or hear somebody', () => {
+  test('does not resume if the others have promised a higher ballot or hear a leader', () => {
     const { stand, own, nonce } = suspended();
     stand.hear(two, canvassed(nonce, false, own.round + 1)).hear(three, canvassed(nonce, true));
     expect(stand.expire('pre-vote-timeout').of('adopted')).toEqual([]);
   });
 
-  test('changes no members on the strength of answers from before', () => {
+  test('does not use heartbeat replies from before its suspension to propose a membership change', () => {
     const { stand, own, nonce } = suspended((leader, its) => {
       const remove = formatCommand({ session: 77, sequence: 2, acknowledgedUpTo: 0, operation: 'members remove 5' });
       leader.hear(client, invoke(remove)).hear(two, heard(its, 2));
@@ -196,7 +197,7 @@ describe('a leader whom too few answered, where phase 1 takes four of five and p
     expect(stand.hear(three, heard(own, 2)).of('propose')).toEqual([]);
   });
 
-  test('never does after it was told what a higher ballot decided', () => {
+  test('does not resume after it has received a decision with a higher ballot', () => {
     const { stand, own, nonce } = suspended();
     const proposals = [{ ballot: ballot(own.round + 1, three), value: put(9) }];
     stand.hear(three, { type: 'decisions', first: slot(0), proposals, endSlot: slot(1) });
@@ -213,7 +214,7 @@ const get = (sequence: number, key = 'k1'): LogMessage => ({
 });
 
 describe('a read', () => {
-  test('waits for a round of heartbeats that began after it came', () => {
+  test('waits for a round of heartbeats that started after the read arrived', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     const before = nonceOf(stand);
@@ -227,7 +228,7 @@ describe('a read', () => {
     expect(stand.of('read-served')).toMatchObject([{ session: 77, sequence: 1, index: 0 }]);
   });
 
-  test('is answered to its own sender, whoever else sent a copy of it', () => {
+  test('is answered to its own sender, even if another replica forwards a copy of it', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     const read = { type: 'read', session: 77, sequence: 1, operation: 'get a' } as const;
@@ -238,7 +239,7 @@ describe('a read', () => {
     expect(stand.sent('client-reply')).toMatchObject([{ to: [three] }]);
   });
 
-  test('that comes while a round is under way waits for the next one', () => {
+  test('that arrives during a round of heartbeats waits for the next round', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, get(1));
@@ -251,7 +252,7 @@ describe('a read', () => {
     expect(stand.of('read-served').map(({ sequence }) => sequence)).toEqual([2]);
   });
 
-  test('sees what was proposed before it, though the votes are lost and only others know', () => {
+  test('waits for an earlier proposal whose votes have not arrived, and sees its value', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, invoke(put(1, 'new')));
@@ -263,7 +264,7 @@ describe('a read', () => {
     expect(texts.at(-1)).toContain('new');
   });
 
-  test('sees what a promise reported', () => {
+  test('waits until a value that a promise reported is decided', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead([{ slot: slot(0), proposal: { ballot: ballot(0, two), value: put(1, 'new') } }]);
     stand.hear(client, get(2));
@@ -284,7 +285,7 @@ describe('a read', () => {
     expect(stand.hear(client, get(1)).sent('redirect')).toMatchObject([{ message: { leader: two } }]);
   });
 
-  test('needs so many that every phase-1 quorum has one of them', () => {
+  test('needs heartbeat replies from enough members to overlap every phase-1 quorum', () => {
     const stand = new ReplicaStand(one, [foundedWith({ phase1: 1, phase2: 3 })]).expire('election-timeout');
     const asked = stand.sent('pre-vote')[0]?.message.nonce ?? 0;
     for (const node of [two, three]) stand.hear(node, canvassed(asked, false));
@@ -300,7 +301,7 @@ describe('a read', () => {
 });
 
 describe('a restart', () => {
-  test('executes again what was known to be decided, as it stands on disk', () => {
+  test('applies the slots again that the disk records as decided', () => {
     const stand = new ReplicaStand(two).hear(one, proposal(ballot(1, one), 0, [put(1), put(2)]));
     stand.hear(one, heartbeat(ballot(1, one), 2));
     const before = stand.of('applied');

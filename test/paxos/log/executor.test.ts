@@ -1,3 +1,7 @@
+/**
+ * The replicated state machine: it executes each command of a client session once, also in batches and after it is
+ * saved and loaded.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, formatCommand } from '../../../src/paxos/command.js';
@@ -22,7 +26,7 @@ const say = (sequence: number, acknowledgedUpTo = 0, session = 7): Command => ({
   operation: `${session}/${sequence}`,
 });
 
-/** What a log of commands leads to. */
+/** Executes the commands in order, and returns their results. */
 function run(executor: Executor, log: readonly Command[]): (string | null)[] {
   return log.map((command) => execute(executor, command, noMembers));
 }
@@ -33,7 +37,7 @@ test('commands of a pipelining client that are decided in another order are all 
   expect(chatLinesOf(executor)).toEqual(['7/2', '7/1']);
 });
 
-test('what the client acknowledged is forgotten, and not executed again', () => {
+test('results that the client has acknowledged are dropped, and their commands are not executed again', () => {
   const executor = createExecutor('chat');
   run(executor, [say(1), say(2), say(3, 2)]);
   expect([1, 2, 3].map((sequence) => resultOf(executor, 7, sequence))).toEqual([null, null, 'message 3']);
@@ -41,20 +45,20 @@ test('what the client acknowledged is forgotten, and not executed again', () => 
   expect(chatLinesOf(executor)).toHaveLength(3);
 });
 
-test('a mark far ahead costs no more than what is known', () => {
+test('a huge jump of acknowledgedUpTo drops old results without visiting every sequence number', () => {
   const executor = createExecutor('chat');
   run(executor, [say(1), say(0xffff_ffff, 0xffff_fffe)]);
   expect(resultOf(executor, 7, 1)).toBeNull();
   expect(resultOf(executor, 7, 0xffff_ffff)).toBe('message 2');
 });
 
-test('two clients may use the same numbers', () => {
+test('two clients may use the same sequence numbers', () => {
   const executor = createExecutor('chat');
   run(executor, [say(1, 0, 7), say(1, 0, 8)]);
   expect(chatLinesOf(executor)).toEqual(['7/1', '8/1']);
 });
 
-test('a session ends by a command alone, and a late copy does not begin it anew', () => {
+test('end-session ends a session, and a late copy of a command does not reopen it', () => {
   const executor = createExecutor('chat');
   const end: Command = { session: 7, sequence: 3, acknowledgedUpTo: 2, operation: 'end-session' };
   expect(run(executor, [say(1), say(2), end, say(1), end, say(4)])).toEqual([
@@ -71,7 +75,7 @@ test('a session ends by a command alone, and a late copy does not begin it anew'
   expect(copy.sessions.size).toBe(0);
 });
 
-test('changes of the members go to whoever knows them, once', () => {
+test('a membership change is passed to the callback once, even if its command is repeated', () => {
   const executor = createExecutor('kv');
   const asked: string[] = [];
   const change = (operation: string): string => `changed ${asked.push(operation)}`;
@@ -92,8 +96,8 @@ test('reads do not touch the client table', () => {
 });
 
 /**
- * Any log that clients which keep their word may lead to: each numbers its commands in turn and acknowledges only what
- * was executed; the network repeats and swaps.
+ * Random logs of correct clients. Each client numbers its commands consecutively, and acknowledges only executed
+ * commands. The network duplicates and reorders the commands.
  */
 const log = fc
   .array(fc.record({ session: fc.constantFrom(3, 9), back: fc.nat(4), acknowledges: fc.boolean() }), { maxLength: 60 })
@@ -120,7 +124,7 @@ const log = fc
     });
   });
 
-test('whatever is resent, swapped and repeated: each command is executed once', () => {
+test('each command is executed once, even if commands are duplicated and reordered', () => {
   fc.assert(
     fc.property(log, (commands) => {
       const executor = createExecutor('kv');
@@ -144,7 +148,7 @@ test('whatever is resent, swapped and repeated: each command is executed once', 
   );
 });
 
-test('saved at any place and loaded, it goes on as before; and a replay from there changes nothing', () => {
+test('an executor that is saved and loaded at any point gives the same results, and a replay changes nothing', () => {
   fc.assert(
     fc.property(log, fc.nat(60), (commands, cut) => {
       const executor = createExecutor('kv');
@@ -160,7 +164,7 @@ test('saved at any place and loaded, it goes on as before; and a replay from the
   );
 });
 
-test('the client table holds no more results than the client has not acknowledged', () => {
+test('the client table keeps only the results that the client has not acknowledged', () => {
   const executor = createExecutor('register');
   for (let sequence = 1; sequence <= 5_000; sequence++) {
     const operation = `write ${sequence}`;
@@ -170,11 +174,11 @@ test('the client table holds no more results than the client has not acknowledge
   expect(saveExecutor(executor).length).toBeLessThan(300);
 });
 
-test.each(['', '0:', '0:0:', '0:0:0:0:', '0:3:1:10:', 'x'])('the text %j was never saved', (text) => {
+test.each(['', '0:', '0:0:', '0:0:0:0:', '0:3:1:10:', 'x'])('loadExecutor() refuses the malformed text %j', (text) => {
   expect(() => loadExecutor('kv', text)).toThrow('saved');
 });
 
-/** Operations that a person types, words in quotes and such that mean nothing. */
+/** Operations as a user might type them, including quoted words and invalid operations. */
 const operation = fc.constantFrom(
   ...['put a 1', 'put a 1 ', 'put  a 1', 'put a', 'put (a 1', 'put a (none)', 'put a "b c"', 'put a "b c', 'put ä ö'],
   ...[
@@ -189,7 +193,7 @@ const operation = fc.constantFrom(
   ...['append a 12', 'members add 3', 'members', 'end-session', '', 'put a 1:2.3.4:5:x'],
 );
 
-test('a batch leads to what its commands lead to one by one, and answers the same', () => {
+test('a batch gives the same state and results as its commands executed one by one', () => {
   const commands = fc.array(fc.record({ session: fc.constantFrom(3, 9), ahead: fc.nat(2), operation }), {
     maxLength: 40,
   });
@@ -204,7 +208,7 @@ test('a batch leads to what its commands lead to one by one, and answers the sam
           next.set(session, sequence);
           return { session, sequence: sequence + 1, acknowledgedUpTo: Math.max(0, sequence - 3), operation: asked };
         });
-        // What is known of long texts is found otherwise than of short ones.
+        // A long command makes the batch use the cache of text properties, which short texts bypass.
         if (hasFiller)
           batch.push({ session: 1, sequence: 1, acknowledgedUpTo: 0, operation: `put b ${'.'.repeat(300)}` });
         const answers: unknown[] = [];
@@ -220,13 +224,13 @@ test('a batch leads to what its commands lead to one by one, and answers the sam
   );
 });
 
-test('a text that is no batch executes nothing, not even the commands before its fault', () => {
+test('a malformed batch executes nothing, not even the commands before the error', () => {
   const executor = createExecutor('chat');
   executeBatch(executor, `${formatCommand(say(1))}7.2.0:9:short`, noMembers, () => {});
   expect(chatLinesOf(executor)).toEqual([]);
 });
 
-test('a batch is executed as it was written', () => {
+test('the commands of a batch are executed in order', () => {
   const batch = [say(1), say(2, 1)].map(formatCommand).join('');
   const executor = createExecutor('chat');
   executeBatch(executor, batch, noMembers, () => {});

@@ -1,6 +1,6 @@
 /**
- * Initial replicas that are started by hand with an empty disk. They cannot know whether they have founded a cluster
- * before.
+ * Initial members that are started by hand with an empty disk. They cannot know whether they have created a cluster
+ * before, and must not create a second one.
  */
 import { expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
@@ -22,10 +22,10 @@ const log: LogSettings = {
 type Letter = { readonly from: NodeId; readonly to: NodeId; readonly disk: string; readonly message: Message };
 type Seat = { readonly machine: Machine; readonly disk: string; readonly timers: Map<string, Timer> };
 
-/** Replicas whose letters wait until the test delivers them. */
+/** Replicas whose messages stay in flight until the test delivers them. */
 class Letters {
   flying: Letter[] = [];
-  /** Histories with which slot 0 was executed. */
+  /** The distinct history hashes that replicas had after applying slot 0. */
   readonly firstSlots = new Set<number>();
   readonly #seats = new Map<NodeId, Seat>();
   readonly #quirks: Bugs;
@@ -35,7 +35,7 @@ class Letters {
     this.#quirks = bugs;
   }
 
-  /** By hand `seated` is true at each start, whatever the disk holds. */
+  /** Starts a replica with an empty disk. `canVote` is always true for a replica that is started by hand. */
   start(self: number, disk: string): void {
     const configuration = { proposers: [], acceptors: [], learners: [], clients: [client], log };
     const machine = createReplicaMachine({ configuration, self: nodeId(self), client: null, bugs: this.#quirks }, log);
@@ -60,7 +60,9 @@ class Letters {
     }
   }
 
-  /** What matches, and what follows from it and matches; all else is lost if `drops`. */
+  /**
+   * Delivers the matching messages, including those that the deliveries cause. If `drops` is set, drops all the rest.
+   */
   deliver(which: (letter: Letter) => boolean = () => true, drops = false): void {
     for (let at = this.flying.findIndex(which); at >= 0; at = this.flying.findIndex(which)) {
       const [letter] = this.flying.splice(at, 1);
@@ -89,7 +91,7 @@ class Letters {
   }
 }
 
-/** One disk is lost at a time, and each lost member has a seat again before the next is lost. r1 remembers all. */
+/** r2 loses its disk and is added again. Then r0 loses its disk. r1 keeps its disk throughout. */
 function losesTwoDisksInTurn(letters: Letters): void {
   for (const self of [0, 1, 2]) letters.start(self, `a${self}`);
   letters.deliver();
@@ -114,7 +116,7 @@ function losesTwoDisksInTurn(letters: Letters): void {
   letters.deliver(isWithoutR1);
 }
 
-/** The Seed alone loses its disk; a question to join from the first start of r2 comes late. */
+/** Only the seed loses its disk. Then it receives a delayed `join` that r2 sent at its first start. */
 function hearsALateJoin(letters: Letters): void {
   for (const self of [0, 1, 2]) letters.start(self, `a${self}`);
   const late = letters.flying.filter(({ from, to, message }) => from === 2 && to === 0 && message.type === 'join');
@@ -130,14 +132,14 @@ function hearsALateJoin(letters: Letters): void {
   letters.deliver(({ message, to }) => message.type === 'join' && to === 0);
 }
 
-/** Who the members are as the Seed tells them, by its disk. */
+/** Returns the disk ids from which the seed has a `join-reply` in flight, which shows that it knows a cluster. */
 const foundings = (letters: Letters): readonly string[] => [
   ...new Set(
     letters.flying.flatMap(({ from, disk, message }) => (message.type === 'join-reply' && from === 0 ? disk : [])),
   ),
 ];
 
-test('a Seed with an empty disk does not found a second cluster while one member remembers the first', () => {
+test('a seed with an empty disk does not create a second cluster while one member still has the first', () => {
   const letters = new Letters(noBugs);
   losesTwoDisksInTurn(letters);
   expect(letters.firstSlots.size).toBe(1);
@@ -146,7 +148,7 @@ test('a Seed with an empty disk does not found a second cluster while one member
   expect(wrong.firstSlots.size).toBe(2);
 });
 
-test('a late question to join of an earlier start does not make a Seed found a second cluster', () => {
+test('a delayed join from an earlier start does not make the seed create a second cluster', () => {
   const letters = new Letters(noBugs);
   hearsALateJoin(letters);
   expect(foundings(letters)).toEqual([]);

@@ -9,12 +9,12 @@ const pvalue = (at: number, round: number, value: string) => ({
 });
 
 describe('a promise', () => {
-  test('counts only when all parts of one cut are there', () => {
+  test('counts only when all its parts have arrived with the same state version', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     stand.hear(two, promise(own, { parts: 2, part: 0, stateVersion: 4, pvalues: [pvalue(0, 0, put(1))] }));
     expect(stand.of('adopted')).toEqual([]);
-    // The other part of another state: the acceptor accepted something in between.
+    // The second part has another state version, because the acceptor accepted something in between.
     stand.hear(two, promise(own, { parts: 2, part: 1, stateVersion: 5, pvalues: [pvalue(9, 0, put(9))] }));
     expect(stand.of('adopted')).toEqual([]);
     stand.hear(two, promise(own, { parts: 2, part: 0, stateVersion: 5, pvalues: [pvalue(0, 0, put(1))] }));
@@ -22,7 +22,7 @@ describe('a promise', () => {
     expect(stand.of('propose').map(({ decree }) => decree)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
-  test('of the same part twice is one part', () => {
+  test('stays incomplete if the same part arrives twice', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     const part = promise(own, { parts: 2, part: 0 });
@@ -31,9 +31,9 @@ describe('a promise', () => {
   });
 
   test.each([
-    ['an older ballot of ours', ballot(0, one), undefined],
-    ['a disk that holds no seat', null, 'eeeeeeeeeeeeeeee'],
-  ])('for %s counts for nothing', (_name, other, disk) => {
+    ['an older ballot of the candidate', ballot(0, one), undefined],
+    ['the right ballot, but from a disk that is not a member,', null, 'eeeeeeeeeeeeeeee'],
+  ])('for %s is not counted', (_name, other, disk) => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     stand.hear(two, promise(other ?? own), disk);
@@ -41,7 +41,7 @@ describe('a promise', () => {
     expect(stand.of('preempted')).toEqual([]);
   });
 
-  test('is asked again only of those whose is not whole, in the same ballot', () => {
+  test('is requested again, with the same ballot, only from members that have not promised', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     stand.expire('scout-resend');
@@ -70,7 +70,7 @@ describe('a new leader', () => {
     expect(stand.of('propose')).toEqual([]);
   });
 
-  test('is pre-empted by a report of a ballot above its own, and never adopts it', () => {
+  test('is pre-empted if a promise reports a higher ballot, and does not propose that value', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     stand.hear(two, promise(own, { pvalues: [pvalue(0, 9, put(1))] }));
@@ -78,7 +78,7 @@ describe('a new leader', () => {
     expect(stand.of('propose')).toEqual([]);
   });
 
-  test('fetches what lies below the highest mark that was reported, and proposes above it once it is there', () => {
+  test('first fetches the slots that a promise reports as compacted, and then proposes in later slots', () => {
     const stand = new ReplicaStand(one, [
       founded,
       { type: 'log-accepted', ballot: ballot(0, three), first: slot(1), values: [put(1)] },
@@ -92,7 +92,7 @@ describe('a new leader', () => {
     expect(stand.of('propose').map(({ decree }) => decree)).toEqual([5, 6]);
   });
 
-  test('begins above every round that its disk used or promised', () => {
+  test('uses a higher round than any round that it has used or promised, also after a restart', () => {
     const first = new ReplicaStand(one);
     expect(first.campaign()).toEqual(ballot(1, one));
     expect(first.written).toContainEqual({ type: 'log-round', round: 1 });
@@ -101,7 +101,7 @@ describe('a new leader', () => {
     expect(promised.campaign()).toEqual(ballot(8, one));
   });
 
-  test('writes its round before the first p1a', () => {
+  test('persists its round before it sends the first prepare', () => {
     const stand = new ReplicaStand(one);
     stand.campaign();
     const round = stand.effects.findIndex((effect) => effect.type === 'persist' && effect.record.type === 'log-round');
@@ -112,7 +112,7 @@ describe('a new leader', () => {
 });
 
 describe('a pre-empted leader', () => {
-  test('follows the ballot that beat it and does not scout at once', () => {
+  test('follows the higher ballot and does not campaign again at once', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(three, { type: 'slot-rejected', ballot: own, promised: ballot(4, three), slot: slot(0) });
@@ -122,7 +122,7 @@ describe('a pre-empted leader', () => {
     expect(stand.hear(two, { type: 'pre-vote', nonce: 3 }).sent('pre-vote-reply')[0]?.message.hearsLeader).toBe(true);
   });
 
-  test('is not pre-empted by a late word on an older ballot of its own', () => {
+  test('ignores a late rejection of its earlier ballot once it leads again', () => {
     const stand = new ReplicaStand(one);
     const first = stand.campaign();
     stand.hear(three, { type: 'slot-rejected', ballot: first, promised: ballot(4, three), slot: slot(0) });

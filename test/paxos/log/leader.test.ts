@@ -27,7 +27,7 @@ const answered = (stand: ReplicaStand): number[] =>
     .flatMap(({ message }) => (answersOf(message.answers) ?? []).map(({ sequence }) => sequence));
 
 describe('votes', () => {
-  test('of a quorum decide; the leader’s own comes through its acceptor', () => {
+  test('of a quorum decide a slot; the leader’s own acceptor is one of the voters', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, invoke(put(1)));
@@ -38,10 +38,10 @@ describe('votes', () => {
   });
 
   test.each([
-    ['from a disk that holds no seat', two, undefined, 'eeeeeeeeeeeeeeee'],
+    ['from a disk that is not a member', two, undefined, 'eeeeeeeeeeeeeeee'],
     ['for an older ballot', two, ballot(0, one), undefined],
-    ['that came before, from the leader itself', one, undefined, undefined],
-  ])('%s count for nothing', (_name, from, other, disk) => {
+    ['that the leader itself repeats', one, undefined, undefined],
+  ])('%s are not counted', (_name, from, other, disk) => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, invoke(put(1)));
@@ -49,7 +49,7 @@ describe('votes', () => {
     expect(stand.of('decide')).toEqual([]);
   });
 
-  test('for a later slot decide it, but it waits for the one before', () => {
+  test('for a later slot decide it, but it is applied only after the slot before it', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, invoke(put(1))).hear(client, invoke(put(2)));
@@ -77,7 +77,7 @@ describe('resends', () => {
     expect(stand.sent('slot-accept')).toEqual([{ to: [three], message: before }]);
   });
 
-  test('end when another replica tells the decision', () => {
+  test('stop when another replica sends the decision', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     stand.hear(client, invoke(put(1)));
@@ -90,7 +90,7 @@ describe('resends', () => {
 });
 
 describe('batches', () => {
-  test('gather while slots are in flight, and leave when votes come', () => {
+  test('collect commands while slots are in flight, and are proposed when votes arrive', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
     for (let sequence = 1; sequence <= 9; sequence++) stand.hear(client, invoke(put(sequence)));
@@ -110,7 +110,7 @@ describe('batches', () => {
     expect(stand.sent('slot-accept')[0]?.message.values).toEqual([put(1) + put(2), put(3)]);
   });
 
-  test('go no further than the window beyond what is applied', () => {
+  test('are proposed at most one window ahead of the applied slots', () => {
     const stand = new ReplicaStand(one, [founded], { window: 3, batchMax: 1 });
     const own = stand.lead();
     stand.hear(client, invoke([1, 2, 3, 4, 5].map((sequence) => put(sequence)).join('')));
@@ -120,7 +120,7 @@ describe('batches', () => {
   });
 });
 
-describe('a command that comes again', () => {
+describe('a resent command', () => {
   test('is answered at once when it was executed, and takes no other slot while it is in flight', () => {
     const stand = new ReplicaStand(one);
     const own = stand.lead();
@@ -139,7 +139,7 @@ describe('a command that comes again', () => {
     expect(stand.of('applied')).toHaveLength(2);
   });
 
-  test('to one who does not lead is sent on to the leader', () => {
+  test('is redirected to the leader by a replica that does not lead', () => {
     const stand = new ReplicaStand(two).hear(client, invoke(put(1)));
     expect(stand.sent('redirect')).toMatchObject([{ to: [client], message: { leader: null } }]);
     stand.hear(one, heartbeat(ballot(1, one))).hear(client, invoke(put(1)));
@@ -147,7 +147,7 @@ describe('a command that comes again', () => {
   });
 });
 
-describe('a slot that is left out', () => {
+describe('a skipped slot', () => {
   test('is repaired by a no-op, without another request', () => {
     const stand = new ReplicaStand(one, [founded], { skipSlot: slot(0) });
     const own = stand.lead();
@@ -161,7 +161,7 @@ describe('a slot that is left out', () => {
     expect(answered(stand)).toEqual([1]);
   });
 
-  test('is none for which a member that came later reports a value', () => {
+  test('gets the value that a new member reports for it, instead of being skipped', () => {
     const four = nodeId(4);
     const stand = new ReplicaStand(one, [founded], { skipSlot: slot(1), window: 1, joiners: [four] });
     const own = stand.lead();
@@ -178,7 +178,7 @@ describe('a slot that is left out', () => {
     expect(stand.of('propose')).toMatchObject([{ decree: 1, proposal: { value: put(9) } }]);
   });
 
-  test('is repaired by the next leader, if the first one is gone', () => {
+  test('is filled with a no-op by the next leader if the first leader is down', () => {
     const left: ReplicaStand = new ReplicaStand(two).hear(one, proposal(ballot(1, one), 1, [put(1)]));
     const stand = new ReplicaStand(two, left.written, { skipSlot: slot(0) });
     stand.expire('election-timeout');

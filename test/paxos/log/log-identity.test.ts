@@ -1,4 +1,4 @@
-/** Nodes that were started by hand, and the decisions that a replica accepts from others. */
+/** Log identity: a replica that was started by hand trusts another replica only if both have the same log. */
 import { describe, expect, test } from 'vitest';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
@@ -16,7 +16,7 @@ const told = (value: string): LogMessage => ({
   endSlot: slot(1),
 });
 
-/** Of the members 1, 2 and 3. */
+/** Returns a configuration of the members 1, 2 and 3. */
 const configuration = (number: number, diskOfMember: (node: NodeId) => string): MemberConfiguration => ({
   number,
   from: slot(number * 10),
@@ -35,8 +35,8 @@ const standByHand = (): ReplicaStand =>
 
 const knows = (stand: ReplicaStand): boolean => stand.effects.some(({ type }) => type === 'decide');
 
-describe('a replica that people started', () => {
-  test('asks a stranger for its members, and for its decisions again once they are the same', () => {
+describe('a replica that was started by hand', () => {
+  test('asks an unknown sender for its configurations, and requests its decisions again if they match', () => {
     const stand = standByHand().hear(four, told(put(1)));
     expect(knows(stand)).toBe(false);
     expect(stand.sent('join').map(({ to }) => to)).toEqual([[four]]);
@@ -45,7 +45,7 @@ describe('a replica that people started', () => {
     expect(knows(stand.hear(four, told(put(1))))).toBe(true);
   });
 
-  test('believes nothing of another run, and asks its disk once', () => {
+  test('ignores a replica of another log, and asks each disk for its configurations only once', () => {
     const stand = standByHand().hear(four, told(put(1)));
     stand.hear(four, welcome(configuration(0, ofOldRun), configuration(1, diskOf)));
     expect(stand.effects.map(({ type }) => type)).toEqual(['ignored']);
@@ -53,13 +53,13 @@ describe('a replica that people started', () => {
     expect(stand.hear(four, told(put(1)), 'another disk').sent('join')).toHaveLength(1);
   });
 
-  test('believes who is ahead of all members known here, where a disk of version 0.1.0 forgot the first ones', () => {
+  test('trusts a replica that has only later configurations, because version 0.1.0 dropped the early ones', () => {
     const stand = standByHand().hear(four, told(put(1)));
     stand.hear(four, welcome(configuration(3, ofOldRun)));
     expect(knows(stand.hear(four, told(put(1))))).toBe(true);
   });
 
-  test('asks all others for their members at its start, and follows its leader as soon as that has told them', () => {
+  test('sends join to all others at its start, and follows the leader only after the leader’s join-reply', () => {
     const beat: LogMessage = { type: 'heartbeat', ballot: ballot(1, one), nonce: 1, decided: slot(0) };
     const stand = standByHand();
     expect(stand.sent('join').map(({ to }) => to)).toEqual([[one, three, four]]);
@@ -69,7 +69,7 @@ describe('a replica that people started', () => {
     expect(stand.hear(one, beat, ofOldRun(one)).sent('replica-status')).toEqual([]);
   });
 
-  test('accepts nothing from the leader of another run, though a client gave its disk a seat', () => {
+  test('accepts nothing from the leader of another log, even if a client has added it as a member', () => {
     const seats = [one, two, three, four].map((node) => ({ node, seat: node, disk: diskOf(node) }));
     const later: MemberConfiguration = { ...configuration(1, diskOf), from: slot(0), members: seats };
     const leads = (first: MemberConfiguration): ReplicaStand => {
@@ -89,7 +89,7 @@ describe('a replica that people started', () => {
     expect(leads(configuration(0, diskOf)).sent('slot-accepted')).toHaveLength(1);
   });
 
-  test('knows its run by the first members, also when it has forgotten their slots and starts again', () => {
+  test('keeps configuration 0, which identifies its log, after compaction and after a restart', () => {
     const stand = new ReplicaStand(two, [founded], { joiners: [four], window: 1, snapshotEvery: 1 }, true);
     stand.hear(one, welcome(configuration(0, diskOf)));
     const change = (sequence: number, operation: string): string =>
@@ -110,12 +110,12 @@ describe('a replica that people started', () => {
   });
 });
 
-describe('a replica that people started with an empty disk', () => {
+describe('a replica that was started by hand with an empty disk', () => {
   const begin = (self: NodeId, byHand = true): ReplicaStand => new ReplicaStand(self, [], { joiners: [four] }, byHand);
   const members = configuration(0, ofOldRun);
   const isIn = (stand: ReplicaStand): boolean => stand.of('configured').length > 0;
 
-  test('is let in by a member; if it is a first member itself, by nobody else', () => {
+  test('trusts only the join-reply of a member if it is an initial member itself', () => {
     expect(isIn(begin(two).hear(three, welcome(members), ofOldRun(three)))).toBe(true);
     const stand = begin(two).hear(four, welcome(members));
     expect(isIn(stand)).toBe(false);
@@ -124,13 +124,13 @@ describe('a replica that people started with an empty disk', () => {
     expect(isIn(stand.hear(three, welcome(members), ofOldRun(three)))).toBe(true);
   });
 
-  test('joins by anybody where it was no first member, or a supervisor knows that there is one run', () => {
+  test('trusts any join-reply if it is not an initial member, or if a supervisor started it instead', () => {
     expect(isIn(begin(four).hear(two, welcome(members)))).toBe(true);
     expect(isIn(begin(two, false).hear(four, welcome(members)))).toBe(true);
   });
 });
 
-test('under a supervisor there is one run, and everybody is believed', () => {
+test('under a supervisor there is only one log, so a replica trusts all other replicas', () => {
   const stand = new ReplicaStand(two).hear(three, told(put(1)));
   expect(knows(stand)).toBe(true);
 });

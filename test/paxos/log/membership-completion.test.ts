@@ -17,7 +17,7 @@ const lead = () => {
   return { stand, own: stand.lead() };
 };
 
-test('that members are out is answered once the others hold all slots before, whoever asks again', () => {
+test('a removal is answered only once the remaining member has applied all earlier slots, even if resent', () => {
   const { stand, own } = lead();
   stand.hear(client, removal());
   stand.hear(three, heard(own, 2));

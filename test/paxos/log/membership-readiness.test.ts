@@ -1,5 +1,5 @@
 /**
- * A leader proposes a membership change only after both quorums of the new members have answered a question that it
+ * A leader proposes a membership change only after both quorums of the new members have replied to a heartbeat that it
  * sent after the request.
  */
 import { expect, test } from 'vitest';
@@ -20,7 +20,7 @@ const lead = (log: Partial<LogSettings> = {}) => {
 const change = (operation: string, sequence = 1) =>
   invoke(formatCommand({ session: 77, sequence, acknowledgedUpTo: 0, operation: `members ${operation}` }));
 
-/** One round of heartbeats, which these answer. */
+/** Runs one round of heartbeats, to which the given nodes reply. */
 const beat = (stand: ReplicaStand, own: Ballot, ...answering: readonly NodeId[]): void => {
   const nonce = stand.expire('heartbeat').sent('heartbeat')[0]?.message.nonce ?? 0;
   for (const node of answering) stand.hear(node, heard(own, nonce));
@@ -28,7 +28,9 @@ const beat = (stand: ReplicaStand, own: Ballot, ...answering: readonly NodeId[])
 
 type Asked = { readonly operation: string; readonly sequence?: number; readonly answering?: readonly NodeId[] };
 
-/** What follows from the request, and from the answers of these to the heartbeat that it led to. */
+/**
+ * Requests a change, and lets the nodes in `answering` reply to the heartbeat that it triggers. Returns all effects.
+ */
 function ask({ stand, own }: ReturnType<typeof lead>, { operation, sequence, answering = [] }: Asked): Effect[] {
   const effects = [...stand.hear(client, change(operation, sequence)).effects];
   const nonce = stand.sent('heartbeat')[0]?.message.nonce;
@@ -38,26 +40,26 @@ function ask({ stand, own }: ReturnType<typeof lead>, { operation, sequence, ans
 const isProposed = (effects: readonly Effect[]): boolean => effects.some(({ type }) => type === 'propose');
 const heldBack = (effects: readonly Effect[]) => effects.filter(({ type }) => type === 'blocked');
 
-test('whatever was heard before the request proves nothing', () => {
+test('replies to heartbeats from before the request do not count', () => {
   const led = lead();
   const { stand, own } = led;
   beat(stand, own, two, three);
   stand.expire('heartbeat');
   expect(isProposed(ask(led, { operation: 'remove 2' }))).toBe(false);
-  // To the heartbeat before.
+  // Nonce 3 belongs to the last heartbeat before the request.
   expect(stand.hear(three, heard(own, 3)).of('propose')).toEqual([]);
   expect(stand.hear(three, heard(own, 4)).of('propose')).toHaveLength(1);
 });
 
-test('a leader that will be alone has its own answer at once', () => {
+test('a leader that will be the only member proposes the change at once', () => {
   expect(isProposed(ask(lead(), { operation: 'remove 2 remove 3' }))).toBe(true);
 });
 
-test('a removal of one that is silent needs no word of it', () => {
+test('removing a silent member needs no reply from that member', () => {
   expect(isProposed(ask(lead(), { operation: 'remove 3', answering: [two] }))).toBe(true);
 });
 
-test('one that is needed and falls silent is said to be missed, and then the client has to ask again', () => {
+test('if a needed member stays silent, the leader reports it and drops the change until the client resends it', () => {
   const led = lead();
   const { stand, own } = led;
   const operation = 'remove 1 remove 2';
@@ -73,7 +75,7 @@ test('one that is needed and falls silent is said to be missed, and then the cli
   expect(isProposed(effects)).toBe(true);
 });
 
-test('while one change waits for answers nothing else does, and what is held back keeps nothing waiting', () => {
+test('a change that is blocked by a silent member does not delay the next change', () => {
   const led = lead();
   const { stand, own } = led;
   for (let turn = 0; turn < 5; turn++) beat(stand, own, two);
@@ -81,35 +83,35 @@ test('while one change waits for answers nothing else does, and what is held bac
   expect(isProposed(ask(led, { operation: 'remove 3', sequence: 2, answering: [two] }))).toBe(true);
 });
 
-test('newcomers that are needed have to answer, also right after an election', () => {
+test('joining nodes that the new quorums need must reply, also right after an election', () => {
   const led = lead();
   const { stand, own } = led;
   for (const node of [four, five]) stand.hear(node, { type: 'join' });
   expect(isProposed(ask(led, { operation: 'add 4 add 5', answering: [two] }))).toBe(false);
-  // The word of a new snapshot answers nothing: it may have been long on its way.
+  // A status with nonce 0 announces a snapshot. It does not count, because it may have been in flight for long.
   expect(stand.hear(four, heard(own, 0)).of('propose')).toEqual([]);
-  // And that of another disk is another one's.
+  // A reply from another disk of the node does not count either.
   expect(stand.hear(four, heard(own, 2), 'another'.padStart(16, 'd')).of('propose')).toEqual([]);
   expect(stand.hear(four, heard(own, 2)).of('propose')).toHaveLength(1);
 });
 
-test('nobody answers from a seat that was given the disk of another node', () => {
+test('a node’s replies do not count for another member that was added with the same disk id', () => {
   const operation = `add 4:${diskOf(two)} remove 1 remove 3`;
   expect(isProposed(ask(lead(), { operation, answering: [two, three] }))).toBe(false);
 });
 
-test('one newcomer beside three members that answer may be down', () => {
+test('a joining node need not reply if the three existing members do', () => {
   const led = lead();
   led.stand.hear(four, { type: 'join' });
   expect(isProposed(ask(led, { operation: 'add 4', answering: [two, three] }))).toBe(true);
 });
 
-test('quorums that the members who answer cannot form are held back', () => {
+test('a change of the quorum sizes waits until enough members reply to form the new quorums', () => {
   expect(isProposed(ask(lead(), { operation: 'quorums 1+3', answering: [two] }))).toBe(false);
   expect(isProposed(ask(lead(), { operation: 'quorums 1+3', answering: [two, three] }))).toBe(true);
 });
 
-test('whoever answers each heartbeat ten later is waited for', () => {
+test('the leader waits for a member whose replies lag ten heartbeats behind', () => {
   const led = lead();
   const { stand, own } = led;
   const asked: number[] = [];
@@ -124,7 +126,7 @@ test('whoever answers each heartbeat ten later is waited for', () => {
   expect(turns.indexOf(true)).toBe(9);
 });
 
-test('whoever answers in bunches is waited for, but not once it is silent for long', () => {
+test('the leader waits for a member that misses 20 heartbeats, but drops the change after 21', () => {
   const led = lead();
   const { stand, own } = led;
   expect(isProposed(ask(led, { operation: 'remove 3' }))).toBe(false);
@@ -136,7 +138,7 @@ test('whoever answers in bunches is waited for, but not once it is silent for lo
   expect(other.stand.hear(two, heard(other.own, 2)).of('propose')).toEqual([]);
 });
 
-test('with a window of one slot a silent member keeps the commands of others waiting for few heartbeats', () => {
+test('with a window of one slot, a silent member blocks other commands for only a few heartbeats', () => {
   const led = lead({ window: 1 });
   const { stand, own } = led;
   expect(isProposed(ask(led, { operation: 'remove 3' }))).toBe(false);
@@ -148,7 +150,7 @@ test('with a window of one slot a silent member keeps the commands of others wai
   expect(isProposed(effects)).toBe(true);
 });
 
-test('who answered and fell silent while another one was waited for has to answer again', () => {
+test('a member that replied, but went silent while the leader waited for another, must reply again', () => {
   const led = lead();
   const { stand, own } = led;
   const operation = 'remove 1 remove 2';
@@ -159,14 +161,14 @@ test('who answered and fell silent while another one was waited for has to answe
   expect(stand.hear(three, heard(own, 3)).of('propose')).toHaveLength(1);
 });
 
-test('a slot whose members have not promised is not free: answers from before prove nothing', () => {
+test('a slot is not free for a change until its members have promised, so earlier replies do not count', () => {
   const led = lead({ window: 3 });
   const { stand, own } = led;
   stand.hear(four, { type: 'join' });
   stand.hear(client, invoke(put(1)));
   expect(isProposed(ask(led, { operation: 'add 4', sequence: 2, answering: [two, three] }))).toBe(true);
   stand.hear(client, invoke(put(3)));
-  // The window is full, so this one waits. Then a slot is free for it, and above that new members decide.
+  // The window is full, so this change waits. The next free slot belongs to the new configuration.
   expect(ask(led, { operation: 'remove 2', sequence: 4 })).toEqual([]);
   stand.vote(two, own, 0, 3);
   expect(stand.of('configured')).toHaveLength(1);
@@ -176,7 +178,7 @@ test('a slot whose members have not promised is not free: answers from before pr
   expect(stand.of('propose')).toHaveLength(1);
 });
 
-test('a slot is kept free for a change that waits, and none before it is judged', () => {
+test('the leader reserves a slot for a pending change, and counts replies only once a slot is free', () => {
   const led = lead({ window: 2 });
   const { stand } = led;
   ask(led, { operation: 'remove 3' });
@@ -192,7 +194,7 @@ test('a slot is kept free for a change that waits, and none before it is judged'
   expect(full.stand.of('propose')).toMatchObject([{ decree: 1 }]);
 });
 
-test('a change waits until the one before it is executed, also where that is decided above a missing slot', () => {
+test('a change waits until the previous change is applied, even if that one is decided after a missing slot', () => {
   const led = lead();
   const { stand, own } = led;
   stand.hear(client, invoke(put(1)));
@@ -207,7 +209,7 @@ test('a change waits until the one before it is executed, also where that is dec
   expect(isProposed(ask(led, next))).toBe(true);
 });
 
-test('what makes no sense is for the log to say, but not before the change that may give it one', () => {
+test('an invalid change is proposed at once, unless an earlier change in progress may make it valid', () => {
   expect(isProposed(ask(lead(), { operation: 'remove 4 remove 3' }))).toBe(true);
   const led = lead();
   const { stand, own } = led;

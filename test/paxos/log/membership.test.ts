@@ -1,3 +1,4 @@
+/** Membership of a replicated log: the results of changes, when they take effect, member ids and quorum sizes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type NodeId, type Slot } from '../../../src/paxos/ballot.js';
@@ -28,7 +29,7 @@ const seeds = (nodes: readonly number[], quorums = { phase1: 2, phase2: 2 }): Me
   quorums,
 });
 
-/** Of a node with a disk, in all configurations that are known. */
+/** Returns the member ids of this node and disk in all known configurations. */
 const seatsOf = ({ configurations }: Membership, node: number, disk: string): readonly NodeId[] =>
   configurations.flatMap((each) => memberOf(each, nodeId(node), disk)?.seat ?? []);
 
@@ -73,7 +74,7 @@ test.each([
   expect(withNodeNumbers(typed)).toBe(sent);
 });
 
-test('a change is in force a window of slots after its command, and nobody can say before that slot', () => {
+test('a change takes effect one window after its slot, and the members beyond the window are unknown', () => {
   const membership = three();
   changeMembers(membership, slot(7), `members add 4:${diskOf(4)} remove 3`);
   expect(configurationAt(membership, slot(16), slot(8))?.number).toBe(0);
@@ -82,14 +83,14 @@ test('a change is in force a window of slots after its command, and nobody can s
   expect(configurationAt(membership, slot(18), slot(8))).toBeNull();
 });
 
-test('what was handed out before a change stays as it was: it may be on its way in a welcome', () => {
+test('a change does not modify the old list of configurations, which a join-reply may still contain', () => {
   const membership = three();
   const told = membership.configurations;
   changeMembers(membership, slot(0), `members add 4:${diskOf(4)}`);
   expect([told.length, membership.configurations.length]).toEqual([1, 2]);
 });
 
-test('of two changes at once the second is judged by what the first one will have made', () => {
+test('a second change applies to the result of the first, even before the first takes effect', () => {
   const membership = three();
   changeMembers(membership, slot(7), `members add 4:${diskOf(4)} remove 3`);
   expect(changeMembers(membership, slot(7), 'members remove 3').result).toContain('node 3 is not a member');
@@ -99,7 +100,7 @@ test('of two changes at once the second is judged by what the first one will hav
   expect([16, 17, 18].map((at) => configurationAt(membership, slot(at), slot(9))?.number)).toEqual([0, 1, 2]);
 });
 
-test('a node with another disk gets a seat that was never used, also after its configurations are forgotten', () => {
+test('a node with a new disk gets an unused member id, also after its old configurations are dropped', () => {
   const membership = three();
   changeMembers(membership, slot(0), `members remove 3 add 3:${diskOf(3, 1)}`);
   expect(seatsOf(membership, 3, diskOf(3, 1))).toEqual([103]);
@@ -112,10 +113,10 @@ test('a node with another disk gets a seat that was never used, also after its c
 });
 
 test.each([
-  ['remains while the size does', [1, 2, 3], '1+3', `add 4:${diskOf(4)} remove 1`, '1+3'],
-  ['becomes a majority of another size', [1, 2, 3], '1+3', `add 4:${diskOf(4)}`, '3+3'],
-  ['becomes a majority where the usual one would be too large', [1, 2, 3, 4, 5], '3+3', 'remove 1 remove 2', '2+2'],
-  ['is what the command says', [1, 2, 3], '2+2', `add 4:${diskOf(4)} quorums 2+3`, '2+3'],
+  ['keeps its size if the number of members stays', [1, 2, 3], '1+3', `add 4:${diskOf(4)} remove 1`, '1+3'],
+  ['becomes a majority if the number of members changes', [1, 2, 3], '1+3', `add 4:${diskOf(4)}`, '3+3'],
+  ['becomes a majority if the initial size would be too large', [1, 2, 3, 4, 5], '3+3', 'remove 1 remove 2', '2+2'],
+  ['has the size that the command gives', [1, 2, 3], '2+2', `add 4:${diskOf(4)} quorums 2+3`, '2+3'],
 ])('a quorum %s', (_title, nodes, quorums, operation, expected) => {
   const [phase1 = 0, phase2 = 0] = quorums.split('+').map(Number);
   const membership = createMembership(window, [seeds(nodes, { phase1, phase2 })]);
@@ -123,14 +124,14 @@ test.each([
   expect(`${sizes?.phase1}+${sizes?.phase2}`).toBe(expected);
 });
 
-test('the usual quorums come back with the usual size', () => {
+test('the initial quorum sizes return when the cluster has its initial size again', () => {
   const membership = createMembership(window, [seeds([1, 2, 3], { phase1: 1, phase2: 3 })]);
   changeMembers(membership, slot(0), `members add 4:${diskOf(4)}`);
   changeMembers(membership, slot(1), 'members remove 4');
   expect(newestConfiguration(membership)?.quorums).toEqual({ phase1: 1, phase2: 3 });
 });
 
-test('a newcomer that was told of later configurations makes them again from the log', () => {
+test('a joining node that has received later configurations rebuilds them by executing the log', () => {
   const membership = three();
   const operation = `members add 4:${diskOf(4)} remove 3`;
   changeMembers(membership, slot(7), operation);
@@ -139,7 +140,7 @@ test('a newcomer that was told of later configurations makes them again from the
   expect(newcomer).toEqual(membership);
 });
 
-test('a newcomer that cannot learn the log from its beginning knows no configuration', () => {
+test('a joining node that lacks configuration 0 knows no configuration for slot 0', () => {
   const membership = three();
   changeMembers(membership, slot(7), 'members remove 3');
   dropOldConfigurations(membership, slot(17));
@@ -147,7 +148,7 @@ test('a newcomer that cannot learn the log from its beginning knows no configura
   expect(configurationAt(createMembership(window, membership.configurations), slot(0), slot(0))).toBeNull();
 });
 
-test('a leader names the disks of those that it heard, and nothing else', () => {
+test('addDiskIds() fills in only known disk ids, and isMembersOperation() matches only the word "members"', () => {
   const asking = new Map<NodeId, string>([[nodeId(4), diskOf(4)]]);
   expect(addDiskIds('members add 4 remove 3 add 5 add 6:ab', asking)).toBe(
     `members add 4:${diskOf(4)} remove 3 add 5 add 6:ab`,
@@ -165,7 +166,7 @@ const operations = fc.array(
   { maxLength: 12 },
 );
 
-test('whatever is asked for, quorums meet, seats and disks are one to one, and replicas that forgot agree', () => {
+test('after any changes, quorums overlap, a member id has one disk, and replicas that compacted agree', () => {
   fc.assert(
     fc.property(operations, fc.integer({ min: 0, max: 12 }), (asked, forgetting) => {
       const membership = three();
@@ -197,7 +198,7 @@ test('whatever is asked for, quorums meet, seats and disks are one to one, and r
 });
 
 test.each(['', '10', '10;2+2;1*1', '10;2+2;1*1\n0@0;2+2;x=y', '10;2+2;1*1\n0@0;2+2;1=a\n'])(
-  'the text %j was never saved and is refused',
+  'loadMembership() refuses the malformed text %j',
   (text) => {
     expect(() => loadMembership(text)).toThrow('this is no membership');
   },

@@ -46,9 +46,9 @@ type Sent<Type> = { readonly to: readonly NodeId[]; readonly message: LogMessage
 export class ReplicaStand {
   readonly self: NodeId;
   readonly #machine: Machine;
-  /** Of the last step, with all that this node said to itself in it. */
+  /** The effects of the last input, including those of the messages that this node sent to itself. */
   effects: Effect[] = [];
-  /** All that was ever written, as a restart would find it. */
+  /** All persisted records, as a restart would recover them. */
   readonly written: PersistRecord[];
 
   constructor(
@@ -77,7 +77,7 @@ export class ReplicaStand {
     return this.#take({ type: 'message', from, message, disk });
   }
 
-  /** The latest timer of this type that was asked for runs out. */
+  /** Fires the latest timer of this type. */
   expire(type: LogTimer['type']): this {
     const timer = this.#timers.get(type);
     if (timer === undefined) throw new Error(`no timer ${type} was set`);
@@ -95,7 +95,7 @@ export class ReplicaStand {
     return this.effects.filter((effect): effect is Effect & { readonly type: Type } => effect.type === type);
   }
 
-  /** Hears no leader, finds node 2 silent, too, and asks for promises; its own one is there already. */
+  /** Fires the election timeout, wins the pre-vote with node 2, and sends prepares. This replica promises at once. */
   campaign(): Ballot {
     this.expire('election-timeout');
     const nonce = this.sent('pre-vote')[0]?.message.nonce ?? 0;
@@ -105,7 +105,7 @@ export class ReplicaStand {
     return asked.message.ballot;
   }
 
-  /** Leads by the promise of node 2, which has accepted `pvalues`. */
+  /** Becomes leader with the promise of node 2, which reports `pvalues` as accepted. */
   lead(pvalues: (LogMessage & { type: 'slot-promise' })['pvalues'] = [], first = 0): Ballot {
     const own = this.campaign();
     this.hear(two, promise(own, { pvalues, from: slot(first) }));
@@ -136,7 +136,7 @@ export class ReplicaStand {
   }
 }
 
-/** Whole, of an acceptor that accepted nothing, unless it is said otherwise. */
+/** Returns a promise. By default it has one part and reports no accepted values. */
 export function promise(
   of: Ballot,
   given: Partial<LogMessage & { type: 'slot-promise' }> = {},

@@ -8,7 +8,7 @@ import { appends, expectAllThere, expectConverged, runToAnswers, startCluster } 
 
 const replicas = [1, 2, 3];
 
-test('three replicas elect one leader, and answer and execute all alike', () => {
+test('three replicas elect one leader, answer all operations, and apply the same slots', () => {
   const lanes = appends(2, 20);
   const cluster = startCluster({ lanes: [lanes] });
   runToAnswers(cluster, 40);
@@ -33,7 +33,7 @@ test.each([1, 2, 3, 4, 5])('a leader that is killed under load is replaced withi
   expectConverged(cluster, [2, 3]);
 });
 
-/** Troubles until `healMs`, then everything is whole again. */
+/** Returns random faults until `healMs`, and the events that end all faults at that time. */
 function troubles(seed: number, healMs: number): TimedEvent[] {
   const random = seededRandom(seed);
   const events: TimedEvent[] = [];
@@ -67,7 +67,7 @@ function troubles(seed: number, healMs: number): TimedEvent[] {
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 12 : 2000;
 
 describe('loss, kills, restarts, pauses, partitions and one-way cuts', () => {
-  test.each([0, 1, 2, 3])('leave one history, nothing lost, nothing twice, and end in agreement (%i)', (part) => {
+  test.each([0, 1, 2, 3])('leave one history, with no operation lost or executed twice (%i)', (part) => {
     for (let seed = part; seed < seeds; seed += 4) {
       const lanes = appends(3, 12);
       const lossRatio = (seed % 5) / 12;
@@ -76,7 +76,7 @@ describe('loss, kills, restarts, pauses, partitions and one-way cuts', () => {
       const cluster = startCluster({ lanes: [lanes], seed, rules, log, pauseMs: 80, events: troubles(seed, 3000) });
       try {
         runToAnswers(cluster, 36, 30_000);
-        // Beyond the troubles, in any case.
+        // Runs at least until all faults have ended.
         cluster.world.runUntil(() => false, { atMs: Math.max(cluster.world.nowMs(), 3500), events: 3_000_000 });
         expectAllThere(cluster, lanes);
         cluster.world.propose(nodeId(10), 'put last 1', null);

@@ -5,10 +5,10 @@ import { ballot, client, heard, heartbeat, invoke, one, put, ReplicaStand, three
 const follower = (): ReplicaStand => new ReplicaStand(two).hear(one, heartbeat(ballot(1, one)));
 const read = { type: 'read', session: 77, sequence: 4, operation: 'get k1' } as const;
 
-test('a client that comes back in turn after turn is told who leads, and heard there through this replica', () => {
+test('a follower redirects a client, and after three ticks also forwards its requests and their results', () => {
   const stand = follower();
   for (let turn = 0; turn < 3; turn++) {
-    // Many at once are one turn: it cannot have heard the answer yet.
+    // Requests within one tick count once, because the client may not have received the redirect yet.
     for (let sequence = 1; sequence <= 5; sequence++) stand.hear(client, invoke(put(sequence)));
     expect(stand.sent('client-request')).toEqual([]);
     expect(stand.sent('redirect')).toMatchObject([{ to: [client], message: { leader: one } }]);
@@ -20,12 +20,12 @@ test('a client that comes back in turn after turn is told who leads, and heard t
   const answer = { type: 'client-reply', session: 77, answers: '1:2:ok' } as const;
   expect(stand.hear(one, answer).sent('client-reply')).toEqual([{ to: [client], message: answer }]);
   expect(stand.hear(one, { ...answer, session: 78 }).effects).toEqual([]);
-  // Of another leader nothing is known yet.
+  // The count starts again with a new leader, which the client may be able to reach.
   stand.hear(three, heartbeat(ballot(2, three))).hear(client, invoke(put(1)));
   expect(stand.sent('client-request')).toEqual([]);
 });
 
-test('a leader answers whoever handed it on, and who does not lead hands nothing on again', () => {
+test('the leader replies to the forwarding replica, and a follower does not forward a forwarded request', () => {
   const leader = new ReplicaStand(one);
   const own = leader.lead();
   expect(leader.hear(three, invoke(put(1))).of('propose')).toHaveLength(1);

@@ -1,8 +1,9 @@
+/** `ResultRing`, which stores the results of a client session by sequence number. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ResultRing } from '../../../src/paxos/log/state-machine.js';
 
-test('results are held as a map holds them, whatever numbers a client draws', () => {
+test('ResultRing behaves like a Map for any sequence numbers', () => {
   const sequence = fc.oneof(fc.integer({ min: 1, max: 40 }), fc.constantFrom(1_025, 65_537, 0x8000_0001, 0xffff_ffff));
   const act = fc.record({ does: fc.constantFrom('set', 'set', 'set', 'delete', 'get'), sequence, result: fc.string() });
   fc.assert(
@@ -20,7 +21,7 @@ test('results are held as a map holds them, whatever numbers a client draws', ()
   );
 });
 
-test('many in a row go in and out', () => {
+test('ResultRing keeps a sliding window over 100,000 consecutive results', () => {
   const ring = new ResultRing();
   for (let sequence = 1; sequence <= 100_000; sequence++) {
     ring.set(sequence, String(sequence));

@@ -1,3 +1,4 @@
+/** Snapshots: their content, their transfer in parts, and the slot below which the log may be compacted. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type Slot } from '../../../src/paxos/ballot.js';
@@ -28,7 +29,7 @@ const source = nodeId(1);
 const of = (number: number, text: string): Snapshot => ({ slot: slot(number), digest: digestOfText(text), text });
 const long = (letter: string): string => letter.repeat(snapshotPartLength * 9 + 5);
 
-test('a snapshot brings back app, client table, history and changes that are not in force yet', () => {
+test('a snapshot restores the app, the client table, the history hash and changes that are not active yet', () => {
   const members = [1, 2, 3].map((id) => ({ node: nodeId(id), seat: nodeId(id), disk: `${id}`.padStart(16, '0') }));
   const membership = createMembership(10, [{ number: 0, from: slot(0), members, quorums: { phase1: 2, phase2: 2 } }]);
   const executor = createExecutor('kv');
@@ -43,13 +44,13 @@ test('a snapshot brings back app, client table, history and changes that are not
   expect(takeSnapshot(read)).toEqual(snapshot);
 });
 
-test.each(['', '1:5', '1:51:91:x1:y', 'rubbish'])('the text %j is no snapshot', (text) => {
+test.each(['', '1:5', '1:51:91:x1:y', 'rubbish'])('readSnapshot() refuses the malformed text %j', (text) => {
   expect(() => readSnapshot('kv', text)).toThrow();
 });
 
 type Link = { readonly loses: (turn: number) => boolean; readonly fetchedAt?: (turn: number) => void };
 
-/** Moves questions and answers between a source and a fetch until nothing is under way; timers run out in silence. */
+/** Delivers requests and parts until the transfer ends. The resend timer fires whenever no message is in flight. */
 function transfer(from: StoredSnapshots, { loses, fetchedAt }: Link): { text: string | null; turns: number } {
   let fetch: SnapshotFetch | null = null;
   let timer: Timer | null = null;
@@ -91,7 +92,7 @@ test('a snapshot arrives whole, in parts that each fit a datagram', () => {
   expect(transfer(from, { loses: () => false })).toEqual({ text: long('a'), turns: 9 });
 });
 
-test('whatever is lost, a snapshot arrives whole or not at all', () => {
+test('under random message loss, a snapshot arrives complete or not at all', () => {
   fc.assert(
     fc.property(fc.array(fc.boolean(), { minLength: 40, maxLength: 40 }), (lost) => {
       const from = createStoredSnapshots();
@@ -103,13 +104,13 @@ test('whatever is lost, a snapshot arrives whole or not at all', () => {
   );
 });
 
-test('a source that is silent is given up', () => {
+test('a transfer is abandoned if the sender stops replying', () => {
   const from = createStoredSnapshots();
   addSnapshot(from, of(100, long('c')));
   expect(transfer(from, { loses: () => true }).text).toBeNull();
 });
 
-test('a source that took one more snapshot goes on with the first; after two more it begins anew', () => {
+test('a transfer continues if the sender takes one more snapshot, and restarts if it takes two at once', () => {
   for (const [later, expected] of [
     [[200], 'a'],
     [[200, 300], 'c'],
@@ -124,7 +125,7 @@ test('a source that took one more snapshot goes on with the first; after two mor
   }
 });
 
-test('a snapshot that somebody fetches is kept, however many are taken meanwhile, and no longer', () => {
+test('the sender keeps an old snapshot as long as a replica fetches it, and then drops it', () => {
   const from = createStoredSnapshots();
   addSnapshot(from, of(100, long('a')));
   let last = 100;
@@ -147,7 +148,7 @@ const part = (number: number, text: string, at: number): LogMessage & { type: 's
   return found;
 };
 
-test('parts of another snapshot never get into this one, and one that is older than the replica is not begun', () => {
+test('a transfer ignores parts of other snapshots, and does not start for slots that are already applied', () => {
   const begun = recordSnapshotPart(null, slot(0), source, part(100, long('a'), 0));
   const mixed = recordSnapshotPart(begun.fetch, slot(0), nodeId(2), part(100, long('b'), 1));
   expect(mixed).toEqual({ fetch: begun.fetch, effects: [], text: null });
@@ -156,7 +157,7 @@ test('parts of another snapshot never get into this one, and one that is older t
   expect(recordSnapshotPart(null, slot(100), source, part(100, long('a'), 0)).fetch).toBeNull();
 });
 
-test('a snapshot whose text is not what its digest says is refused', () => {
+test('a snapshot that does not match its digest is ignored', () => {
   const { fetch, effects, text } = recordSnapshotPart(null, slot(0), source, { ...part(100, 'a', 0), digest: 7 });
   expect({ fetch, text }).toEqual({ fetch: null, text: null });
   expect(effects).toEqual([
@@ -176,7 +177,7 @@ test.each([
   ['every phase-1 quorum is one member', { phase1: 1, phase2: 3 }, [30, 20, 10], 10],
   ['phase 1 needs all', { phase1: 3, phase2: 1 }, [30, 20, 10], 30],
   ['majorities of five, two silent', { phase1: 3, phase2: 3 }, [50, 40, 30], 30],
-])('%s: a slot is forgettable once each phase-1 quorum has one that holds it', (_title, quorums, durable, below) => {
+])('%s: a slot is compactable once each phase-1 quorum has a snapshot of it', (_title, quorums, durable, below) => {
   const size = quorums.phase1 === 3 && quorums.phase2 === 3 ? 5 : 3;
   const members = Array.from({ length: size }, (_, id) => ({ node: nodeId(id), seat: nodeId(id), disk: `d${id}` }));
   const membership = createMembership(10, [{ number: 0, from: slot(0), members, quorums }]);
@@ -187,7 +188,7 @@ test.each([
   expect(compactableBelow(reports, membership, slot(0))).toBe(below);
 });
 
-test('what a wiped node held counts no more, and a change that is to come counts already', () => {
+test('compaction ignores the snapshots of a wiped disk, and respects configurations that are not active yet', () => {
   const disk = (id: number): string => `${id}`.padStart(16, '0');
   const members = [1, 2, 3].map((id) => ({ node: nodeId(id), seat: nodeId(id), disk: disk(id) }));
   const membership = createMembership(10, [{ number: 0, from: slot(0), members, quorums: { phase1: 2, phase2: 2 } }]);

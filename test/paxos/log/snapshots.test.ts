@@ -1,3 +1,4 @@
+/** How a replica takes and installs snapshots, persists checkpoints, and compacts its log. */
 import { expect, test } from 'vitest';
 import { type Ballot, decreeNumber, nodeId, type Slot } from '../../../src/paxos/ballot.js';
 import type { Effect, LogRecord } from '../../../src/paxos/effect.js';
@@ -38,7 +39,7 @@ function replicaOf(node: number): Replica {
   return replica;
 }
 
-/** Accepts and executes slots up to `end`, with the snapshots that are due; answers what the last slot asked for. */
+/** Accepts and applies the slots below `end`, and takes snapshots when due. Returns the effects of the last slot. */
 function executeTo(replica: Replica, end: number): Effect[] {
   const { acceptor, learner } = replica;
   let effects: Effect[] = [];
@@ -72,7 +73,7 @@ const checkpointIn = (effects: readonly Effect[]): readonly LogRecord[] => {
 const told = (effects: readonly Effect[]): readonly string[] =>
   effects.map((effect) => (effect.type === 'send' ? `send ${effect.message.type}` : effect.type));
 
-test('a snapshot is written with round, promise and what was accepted, and then everybody hears of it', () => {
+test('a replica persists a snapshot with its round, promise and accepted values, and then reports it', () => {
   const replica = replicaOf(1);
   replica.highestRound = 3;
   expect(executeTo(replica, 9)).toEqual([]);
@@ -86,11 +87,11 @@ test('a snapshot is written with round, promise and what was accepted, and then 
   ]);
 });
 
-test('decisions that were told stay written, since what was accepted there may have lost', () => {
+test('a checkpoint keeps decisions received from others, because the accepted value may not be the chosen one', () => {
   const replica = replicaOf(1);
   executeTo(replica, 9);
   replica.acceptor.accepted.set(slot(12), { ballot: ballot(1), value: 'lost' });
-  // The first slot above the snapshot, too.
+  // This includes slot 10, the first slot after the snapshot.
   for (const at of [10, 11, 12]) {
     replica.learner.decided.set(slot(at), { ballot: ballot(2), value: `won ${at}` });
     replica.learner.persistedDecisionSlots.add(slot(at));
@@ -102,7 +103,7 @@ test('decisions that were told stay written, since what was accepted there may h
   ]);
 });
 
-test('nothing is forgotten until enough members hold it, and then only below the last snapshot but one', () => {
+test('a replica compacts only slots that enough members have stored, and only below its previous snapshot', () => {
   const replica = replicaOf(1);
   executeTo(replica, 30);
   expect(replica.acceptor.compactedBelow).toBe(0);
@@ -117,7 +118,7 @@ test('nothing is forgotten until enough members hold it, and then only below the
   expect(replica.learner.firstRetainedSlot).toBe(20);
 });
 
-/** Hands all parts of the source's snapshot over. */
+/** Requests the source's snapshot and delivers it to the target. Returns the target's effects. */
 function transfer(source: Replica, target: Replica): Effect[] {
   const effects: Effect[] = [];
   const questions: Effect[] = [];
@@ -175,7 +176,7 @@ test('a snapshot of another app is refused, and nothing changes', () => {
   expect(target.learner.appliedBelow).toBe(0);
 });
 
-test('a restart leaves the compaction mark where it was; an older disk without one has it at its snapshot', () => {
+test('a restart restores compactedBelow; older disks use the lowest accepted slot or the snapshot’s slot', () => {
   const source = replicaOf(1);
   executeTo(source, 19);
   handleDurableSnapshot(source, nodeId(2), disk(2), slot(10), []);
@@ -205,7 +206,7 @@ test('a restart leaves the compaction mark where it was; an older disk without o
   expect(marks).toEqual([10, 10, 10, 20]);
 });
 
-test('a newcomer takes no snapshot before it is welcomed, since its work begins with the welcome', () => {
+test('a joining node ignores snapshots until it has received a join-reply', () => {
   const source = replicaOf(1);
   executeTo(source, 10);
   const questions: Effect[] = [];

@@ -32,7 +32,9 @@ const bootOf = (node: NodeId, recovered: (Input & { type: 'boot' })['recovered']
 });
 const machineOf = (self: NodeId): Machine => createMachine({ configuration, self, client: null });
 
-/** Three replicas, whose messages arrive at once if they are up; timers run out when the test says so. */
+/**
+ * Creates three replicas. Messages reach running replicas at once, and timers fire only when the test calls `expire`.
+ */
 function createTrio() {
   const machines = replicas.map(machineOf);
   const timers: { readonly node: NodeId; readonly timer: Timer }[] = [];
@@ -65,13 +67,13 @@ const holdingsOf = (machine: Machine | undefined) => {
 };
 const isOffice = ({ type }: Effect): boolean => type === 'adopted' || type === 'scout' || type === 'leader-changed';
 
-test('a replica that waits holds nothing, and says for whom it waits', () => {
+test('a replica that is still bootstrapping dumps no records, and reports the nodes that it waits for', () => {
   const machine = machineOf(nodeId(0));
   machine.step(bootOf(nodeId(0), []));
   expect(holdingsOf(machine)).toEqual({ recovered: [], effects: [{ type: 'blocked', nodes: [1, 2] }] });
 });
 
-test('a replica that starts from what another holds, holds the same', () => {
+test('a replica that starts from a state dump produces the same dump', () => {
   const { machines, step, expire } = createTrio();
   for (const node of replicas) step(node, bootOf(node, []));
   for (let turn = 0; turn < 8; turn++) for (const type of ['join-resend', 'pre-vote-timeout'] as const) expire(type);

@@ -8,7 +8,7 @@ const other = (history: number): LogMessage => ({ ...heard(leading, 0, 1), durab
 const accepted = (): ReplicaStand =>
   new ReplicaStand(one, undefined, { snapshotEvery: 1 }).hear(two, proposal(leading, 0, [put(1)]));
 
-test('stops before it executes another value than two others did', () => {
+test('a replica stops before it applies a slot for which two others have reported a different history hash', () => {
   const stand = accepted();
   stand.hear(two, other(5));
   expect(stand.hear(three, other(5)).of('ignored')).toEqual([]);
@@ -20,14 +20,14 @@ test('stops before it executes another value than two others did', () => {
   expect(stand.hear(three, { type: 'slot-prepare', ballot: ballot(9, three), from: slot(0) }).effects).toEqual([]);
 });
 
-test('stops when it hears later that two others executed something else', () => {
+test('a replica stops when two others report different history hashes for a slot that it has applied', () => {
   const stand = accepted().hear(two, heartbeat(leading, 1));
   expect(stand.of('applied')).toHaveLength(1);
   expect(stand.hear(two, other(5)).of('ignored')).toEqual([]);
   expect(stand.hear(three, other(6)).of('ignored')).toHaveLength(1);
 });
 
-test('goes on where one other alone has another history, or where they agree', () => {
+test('a replica continues if only one other replica reports a different history hash', () => {
   const stand = accepted().hear(two, other(5)).hear(two, heartbeat(leading, 1));
   const [applied] = stand.of('applied');
   expect(applied).toBeDefined();

@@ -22,7 +22,7 @@ test.each(['role', 'start'] as const)('a %s message with other lists is refused 
   ]);
 });
 
-test('a START with the lists of the configuration is believed once and acknowledged each time', () => {
+test('a start message with the configured lists takes effect once, and is acknowledged each time', () => {
   const machine = createAcceptor();
   const start = {
     type: 'message',

@@ -18,7 +18,7 @@ const decree = decreeNumber(0);
 
 type Delivery = { readonly from: NodeId; readonly to: NodeId; readonly message: Message };
 
-/** Nothing moves by itself; what is said and which timers are set wait in lists. */
+/** A manual cluster. Sent messages and timers wait in lists until the test delivers or fires them. */
 class Bench {
   readonly #machines = new Map<NodeId, Machine>();
   readonly said: Delivery[] = [];
@@ -60,7 +60,10 @@ class Bench {
   }
 }
 
-/** Two rivals in a bad network, up to any point; then so many later decrees that both leave this one alone. */
+/**
+ * Runs two competing proposers on a faulty network for a random number of steps. Then opens a much later decree, so
+ * that both stop working on decree 0.
+ */
 function leaveBehind(seed: number): Bench {
   const random = seededRandom(seed);
   const bench = new Bench();
@@ -81,7 +84,7 @@ function leaveBehind(seed: number): Bench {
   return bench;
 }
 
-test('a decree that was left behind at any point is decided once somebody asks for it', () => {
+test('an old decree that was abandoned at any point is decided once a client requests it', () => {
   let undecided = 0;
   for (let seed = 1; seed <= 500; seed++) {
     const bench = leaveBehind(seed);
@@ -98,7 +101,7 @@ test('a decree that was left behind at any point is decided once somebody asks f
   expect(undecided).toBeGreaterThan(100);
 });
 
-test('a question for the decision wakes it, too, and one that comes often begins no ballot anew', () => {
+test('a query also resumes an old decree, and repeated queries start no new ballot', () => {
   const bench = new Bench();
   bench.ask(proposers[0]);
   bench.deliver(0);
@@ -113,7 +116,7 @@ test('a question for the decision wakes it, too, and one that comes often begins
   );
 });
 
-test('one question is worth a few turns, and then it rests again', () => {
+test('after one request for an old decree, the proposer retries a few times and then stops', () => {
   const bench = new Bench();
   bench.open(9);
   bench.ask(proposers[0]);

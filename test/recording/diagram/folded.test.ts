@@ -10,7 +10,7 @@ const { configuration } = run.preset;
 const whole = diagramOf(run, records, { fromMs: 0, toMs: 2_000, nodes: null });
 const folded = withSharedLifelines(whole, configuration);
 
-test('many clients share a lifeline, and many learners; those who vote keep their own', () => {
+test('many clients share one lifeline, and so do many learners; proposers and acceptors keep their own', () => {
   expect(folded.lifelines.map(({ label }) => label)).toEqual([
     'c11..c18',
     'p0',
@@ -36,7 +36,7 @@ test('each mark of a shared lifeline names the nodes that have it, and none is l
   expect(new Set(learned)).toEqual(new Set(['l6', 'l7', 'l8', 'l9', 'l10']));
 });
 
-test('arrows join moments of their ends, downwards, and never one lifeline to itself', () => {
+test('arrows connect moments of their sender and receiver, point downwards, and join different lifelines', () => {
   expect(folded.arrows.length).toBeGreaterThan(50);
   for (const { from, to, sentMomentIndex, endMomentIndex } of folded.arrows) {
     expect(from).not.toBe(to);
@@ -46,7 +46,7 @@ test('arrows join moments of their ends, downwards, and never one lifeline to it
   }
 });
 
-test('one learner that ends does not end the line of all', async () => {
+test('killing one learner does not end the shared lifeline', async () => {
   const learner = configuration.learners[1];
   if (learner === undefined) throw new Error('run2 has five learners');
   const killed = await simulated('run2', 1, 2_000, {

@@ -39,7 +39,7 @@ describe('golden pictures', () => {
   });
 });
 
-describe('what a diagram shows', () => {
+describe('a diagram shows', () => {
   test('every decision, promise and acceptance of the run', () => {
     const { moments } = diagramOf(duel.run, duel.records, all);
     const shown = moments.flatMap(({ marks }) => marks.map(({ type }) => type));
@@ -61,7 +61,7 @@ describe('what a diagram shows', () => {
     expect(marks).toEqual(expect.arrayContaining(['3 killed', '3 restarted']));
   });
 
-  test('the same rules as the text: what is chosen, and who leads, across all lifelines', () => {
+  test('the same cluster-wide notes as the text diagram, such as a chosen value, across all lifelines', () => {
     const { run, records } = small;
     const diagram = diagramOf(run, records, all);
     const text = textDiagramOf(run, records, all, { width: 200, level: 'info' });
@@ -97,14 +97,14 @@ describe('a log and a broadcast', () => {
   test.each([
     ['replicas', 'c3,r0,r1,r2', /^ {2}Note over r0: proposes slot 0#58; put A 9 in 1\.r0$/m],
     ['multicast', 'c1,c2,p1,p2,a1,a2,a3,l1,l2', /^ {2}Note over l1: learns slot 0#58; \d+, \d+/m],
-  ])('%s: every node has its column, and batches are read aloud', async (name, nodes, line) => {
+  ])('%s: every node has a lifeline, and batches are shown as readable operations', async (name, nodes, line) => {
     const { run, records } = await simulated(name, 1, 10_000);
     const diagram = diagramOf(run, records, all);
     expect(diagram.lifelines.map(({ label }) => label).join(',')).toBe(nodes);
     const text = mermaidOf(diagram);
     expect(text).toMatch(line);
     expect(text).not.toMatch(/\bn\d+\b|[0-9a-z]+\.[0-9a-z]+\.[0-9a-z]+#58;/);
-    // A heartbeat is drawn where something follows from it, and no moment is there for nothing.
+    // Heartbeats are drawn only if they cause something, and every moment has a mark or an arrow.
     expect(diagram.arrows.filter(({ message }) => message.type === 'replica-status')).toEqual([]);
     const touched = new Set(
       diagram.arrows.flatMap(({ sentMomentIndex, endMomentIndex }) => [sentMomentIndex, endMomentIndex]),
@@ -113,14 +113,14 @@ describe('a log and a broadcast', () => {
   });
 });
 
-describe('a window and a choice of nodes', () => {
+describe('a diagram with a time window or a selection of nodes', () => {
   const window: DiagramSelection = { fromMs: 100, toMs: 500, nodes: null };
 
-  test('keep what lies in the window, and what crosses its edge loses one end', () => {
+  test('keeps the moments in the window; an arrow that crosses its edge loses one end', () => {
     const { moments, arrows } = diagramOf(duel.run, duel.records, window);
     expect(moments.length).toBeGreaterThan(10);
     expect(moments.every(({ atMs }) => atMs >= 100 && atMs <= 500)).toBe(true);
-    // An accept of the duel takes 300 ms, so some are under way at either edge.
+    // An accept of the duel takes 300 ms, so some are in flight at each edge.
     expect(
       arrows.some(({ sentMomentIndex, endMomentIndex }) => sentMomentIndex === null && endMomentIndex !== null),
     ).toBe(true);
@@ -135,7 +135,7 @@ describe('a window and a choice of nodes', () => {
     ).toBe(true);
   });
 
-  test('keep the named nodes, in the order of messages, and only what passes between them', () => {
+  test('keeps only the selected nodes, in the order of the message flow, and the messages between them', () => {
     const nodes = new Set([nodeId(3), nodeId(0)]);
     const { lifelines, arrows, moments } = diagramOf(duel.run, duel.records, { ...all, nodes });
     expect(lifelines.map(({ label }) => label)).toEqual(['p0', 'a3']);
@@ -144,7 +144,7 @@ describe('a window and a choice of nodes', () => {
     expect(moments.every(({ node }) => nodes.has(node))).toBe(true);
   });
 
-  test('leave nodes out that do nothing in the window', () => {
+  test('omits nodes that do nothing in the window', () => {
     const { lifelines } = diagramOf(duel.run, duel.records, { fromMs: 0, toMs: 0, nodes: null });
     expect(lifelines.length).toBeLessThan(8);
   });
@@ -161,7 +161,7 @@ describe('vector clocks', () => {
     ['the whole run', all],
     ['a window', { ...all, fromMs: 100, toMs: 500 }],
     ['three nodes', { ...all, nodes: new Set([nodeId(0), nodeId(2), nodeId(5)]) }],
-  ])('of %s: each host counts its own events from 1, and nobody knows an event before it is', (_, selection) => {
+  ])('of %s: each host counts its own events from 1, and no clock includes a later event', (_, selection) => {
     const { text, events } = shivizOf(duel.run, duel.records, selection);
     expect(text.split('\n').slice(0, 2)).toEqual(['(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})', '']);
     const read = parse(text.split('\n').slice(2).join('\n'));
@@ -178,11 +178,11 @@ describe('vector clocks', () => {
   test('carry a cause through a node that is not shown', () => {
     const { text } = shivizOf(small.run, small.records, { ...all, nodes: new Set([nodeId(0), nodeId(2)]) });
     const learned = parse(text.split('\n').slice(2).join('\n')).findLast(({ host }) => host === 'l2');
-    expect(learned?.clock.p0).toBeGreaterThan(1); // By way of the acceptor's vote.
+    expect(learned?.clock.p0).toBeGreaterThan(1); // The count reaches l2 through the acceptor's vote.
   });
 });
 
-describe('values are data, whatever they hold', () => {
+describe('special characters in values are escaped', () => {
   const nasty = 'a;b#c%%{init: {}}%%<script>&"\n}end\u0007\u202e';
 
   test('in Mermaid, SVG and ShiViz', () => {

@@ -10,7 +10,7 @@ export type Run = { readonly run: RunStartRecord; readonly records: readonly Tra
 
 type Change = { readonly lossRatio?: number; readonly events?: readonly { atMs: number; action: NodeAction }[] };
 
-/** Goes on for so much virtual time. */
+/** Simulates the preset for `untilMs` of virtual time. */
 export async function simulated(name: string, seed: number, untilMs: number, change: Change = {}): Promise<Run> {
   const loaded = await loadPreset(name, { presetsFolder: 'presets', overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);

@@ -39,7 +39,7 @@ function phase1a({ acceptors, msgs }: Model, { ballots }: Sizes): readonly Model
   return range(ballots).map((bal) => ({ acceptors, msgs: withMessages(msgs, [`1a ${bal}`]) }));
 }
 
-/** An acceptor promises a ballot above all that it took part in, and tells its last vote. */
+/** An acceptor promises a ballot that is higher than all its earlier ballots, and reports its last vote. */
 function phase1b({ acceptors, msgs }: Model, { ballots }: Sizes): readonly Model[] {
   return acceptors.flatMap((acceptor, place) =>
     range(ballots)
@@ -51,7 +51,7 @@ function phase1b({ acceptors, msgs }: Model, { ballots }: Sizes): readonly Model
   );
 }
 
-/** One value a ballot, and it must be allowed by what some quorum told. */
+/** A leader proposes one value in each ballot. The promises of some quorum must allow that value. */
 function phase2a({ acceptors, msgs }: Model, { ballots, values }: Sizes): readonly Model[] {
   return range(ballots)
     .filter((bal) => !msgs.some((each) => each.startsWith(`2a ${bal} `)))
@@ -93,7 +93,10 @@ function phase2b({ acceptors, msgs }: Model, { ballots, values }: Sizes): readon
   );
 }
 
-/** Every state, with the number of states on the longest of the shortest ways to one, as TLC counts the depth. */
+/**
+ * Returns all reachable states and the depth. As in TLC, the depth is the number of states on the longest shortest
+ * path.
+ */
 export function reachable(sizes: Sizes): { readonly keys: ReadonlySet<string>; readonly depth: number } {
   const first = initialModel(sizes);
   const keys = new Set([keyOf(first)]);

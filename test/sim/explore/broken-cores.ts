@@ -34,7 +34,7 @@ const stepping = (step: (node: SingleDecreeNode, input: Input) => Effect[]): Sin
   step,
 });
 
-/** A disk that is read back without some of its records. */
+/** Returns a version that loses the records of these types at a restart. */
 const forgetting = (...types: readonly string[]): SingleDecreeFunctions =>
   stepping((node, input) => {
     if (input.type !== 'boot') return singleDecreeFunctions.step(node, input);
@@ -44,7 +44,7 @@ const forgetting = (...types: readonly string[]): SingleDecreeFunctions =>
     });
   });
 
-/** Whoever counts votes is content with one. */
+/** Returns a version in which proposers and learners take one vote as a phase-2 quorum. */
 const quorumOfOne = (phase1: number): SingleDecreeFunctions => ({
   ...singleDecreeFunctions,
   create(options) {
@@ -70,7 +70,7 @@ const ignoresReports = stepping((node, input) => {
   return singleDecreeFunctions.step(node, { ...input, message: { ...input.message, accepted: null } });
 });
 
-/** Each further promise makes it choose its value anew. */
+/** A proposer that chooses its value again at each further promise. */
 const notFrozen = stepping((node, input) => {
   const proposing = node.proposer?.decrees.get(node.decree);
   const isPromise = input.type === 'message' && input.message.type === 'promise';

@@ -6,7 +6,7 @@ import {
   singleDecreeStateSpaceOf,
 } from '../../../src/sim/explore/single/world.js';
 
-/** `shards` share the states as cores would. */
+/** Explores the states. They are divided among `shards` shards, as they would be among processor cores. */
 export function exploreHere(
   options: SingleDecreeWorldOptions,
   shards: number,

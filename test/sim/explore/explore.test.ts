@@ -17,7 +17,7 @@ const shipped = (bounds: SingleDecreeBounds): SingleDecreeWorldOptions => ({
   checkedProperties: null,
 });
 
-describe('wrong cores are caught', () => {
+describe('the exploration catches broken versions', () => {
   test.each(brokenCores)('$name: $property', async ({ core: wrong, bounds, property }) => {
     const options: SingleDecreeWorldOptions = {
       core: wrong,
@@ -43,7 +43,7 @@ const atLength: readonly [string, SingleDecreeBounds, states: number, depth: num
   ['a duel and a crash', { ...small, crashes: 1 }, 699_065, 27],
 ];
 
-describe('the shipped core, complete within its bounds', () => {
+describe('the shipped protocol is explored completely within these bounds, without a violation', () => {
   test.each<[string, SingleDecreeBounds, states: number, depth: number]>([
     ['one proposer', { ...small, proposers: 1, learners: 1 }, 913, 18],
     ['a duel', small, 103_231, 26],

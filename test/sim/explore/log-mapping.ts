@@ -25,20 +25,20 @@ import {
 } from './multi-paxos.js';
 
 export type Mapping = {
-  /** Steps of the model, and steps of replicas that are none. */
+  /** `taken` counts the steps of the model. `idle` counts the steps of replicas that map to no step of the model. */
   readonly taken: number;
   readonly idle: number;
-  /** The first step that the model does not have, in words; null for none. */
+  /** Describes the first step that the model does not allow; null if all steps were allowed. */
   readonly stray: string | null;
   fold(record: TraceRecord): void;
 };
 
-/** In the order of ballots. */
+/** Maps ballots to numbers in the same order. */
 const numberOf = ({ round, node }: Ballot): number => round * 1000 + node + 1;
 
 const words = (ballot: Ballot): string => `${ballot.round}.${ballot.node}`;
 
-/** A step that the model does not have. */
+/** Thrown for a step that the model does not allow. */
 class Stray extends Error {}
 
 export function createMapping(): Mapping {
@@ -60,13 +60,13 @@ export function createMapping(): Mapping {
     for (const [index, command] of record.values.entries()) {
       const slot = record.first + index;
       const { vote } = entryOf(at(cluster, who), slot);
-      if (vote !== null && vote.ballot >= ballot) continue; // A checkpoint, or a disk that is read back.
+      if (vote !== null && vote.ballot >= ballot) continue; // A checkpoint or a recovery repeats old votes.
       const what = `accepts ${words(record.ballot)} in slot ${slot}`;
       take(accept(cluster, who, slot, ballot), what);
       if (entryOf(at(cluster, who), slot).command !== command) throw new Stray(`${what} with another command`);
     }
   };
-  /** Slots that the replica executed, or holds as executed in a snapshot. */
+  /** Commits the slots below `below` in the model. The replica has applied them, or has them in a snapshot. */
   const execute = (who: number, below: number, what: string): void => {
     for (let slot = at(cluster, who).executed.length; slot < below; slot++) {
       take(commit(cluster, who, slot, chosenAt(cluster, slot)[0] ?? ''), `${what}: slot ${slot} is not chosen`);
@@ -77,7 +77,7 @@ export function createMapping(): Mapping {
       take(begin(cluster, who, numberOf(effect.ballot)), `scouts at ${words(effect.ballot)}`);
     if (effect.type === 'decide') {
       const { decree: slot, proposal } = effect;
-      if (at(cluster, who).executed[slot] === proposal.value) return; // Before a restart.
+      if (at(cluster, who).executed[slot] === proposal.value) return; // Already applied before a restart.
       const what = `takes ${words(proposal.ballot)} for decided in slot ${slot}`;
       take(commit(cluster, who, slot, proposal.value), what);
     }
@@ -95,7 +95,7 @@ export function createMapping(): Mapping {
       take(propose(cluster, who, proposal), `proposes ${words(ballot)} in slot ${slot}`);
     }
   };
-  /** Its promises in this step, all parts of each together, tell its votes. */
+  /** Checks that the parts of the promise that this step sends together report the replica's votes correctly. */
   const report = (who: number, effects: readonly Effect[]): void => {
     const parts = effects.flatMap((each) =>
       each.type === 'send' && each.message.type === 'slot-promise' ? [each.message] : [],
@@ -132,7 +132,7 @@ export function createMapping(): Mapping {
       const { node: who, input, effects } = record;
       const before = taken;
       try {
-        // What a killed replica wrote last and told nobody.
+        // The last write of a killed replica may be on disk although its step was never reported.
         if (input.type === 'boot') for (const each of input.recovered) write(who, each);
         for (const effect of effects) if (effect.type === 'persist') write(who, effect.record);
         report(who, effects);

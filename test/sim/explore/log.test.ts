@@ -25,7 +25,9 @@ function optionsOf(
   return { core, bugs: bugsOf(quirks), bounds, usesSymmetryReduction: true, checkedProperties: null };
 }
 
-/** `shards` share the states as cores would, to which only data can be sent. */
+/**
+ * Explores the states. Tasks and results of several shards are cloned, because threads can exchange only plain data.
+ */
 function explore(options: LogWorldOptions, shards = 1): Promise<SearchResult> {
   const parts = Array.from({ length: shards }, (_, index) =>
     createShard(logStateSpaceOf(createLogWorld(options)), index, shards),
@@ -36,7 +38,7 @@ function explore(options: LogWorldOptions, shards = 1): Promise<SearchResult> {
   return searchStates({ shards: asks, statesMax: null, onProgress: () => {}, isStopped: () => false });
 }
 
-describe('the shipped log agrees in every state', () => {
+describe('the shipped log violates no property in any state', () => {
   test.each<readonly [string, LogBounds]>([
     ['five replicas, two leaders, one catch-up', five],
     ...(isLong
@@ -45,19 +47,19 @@ describe('the shipped log agrees in every state', () => {
           ['three replicas and two slots', { ...three, slots: 2 }],
           ['five replicas, a crash and two catch-ups', { ...five, catchUps: 2, crashes: 1 }],
           ['five replicas, three leaders', { ...five, leaders: 3 }],
-          // 3.8 million states: some three minutes of a core.
+          // 3.8 million states, which take about three minutes on one core.
           ['five replicas and two slots', { ...five, slots: 2 }],
         ] as const)
       : []),
   ])('%s', async (_name, bounds) => {
     const result = await explore(optionsOf(bounds));
     expect(result.end).toEqual({ state: 'complete' });
-    // As many as there are ballots to be promised and accepted in, at the least.
+    // A lower bound, which shows that the exploration is not trivially small.
     expect(result.states).toBeGreaterThan(5_000);
   });
 });
 
-describe('a wrong rule falls by the shortest way', () => {
+describe('the exploration finds the shortest counterexample for a broken version', () => {
   test.each<[LogBugName, LogBounds, PropertyName]>([
     ['claims-above-its-ballot', five, 'agreement'],
     ['decides-across-ballots', five, 'agreement'],
@@ -80,7 +82,7 @@ const stepping = (change: (node: LogNode, input: Input) => Input): LogNodeFuncti
   step: (node, input) => logNodeFunctions.step(node, change(node, input)),
 });
 
-/** A disk that is read back without some of its records. */
+/** Returns a version that loses the records of these types at a restart. */
 const forgetting = (...types: readonly string[]): LogNodeFunctions =>
   stepping((_, input) =>
     input.type === 'boot'
@@ -95,7 +97,7 @@ const ignoresItsPromise = stepping(({ replica }, input) => {
 
 const crashing: LogBounds = { ...three, crashes: 1 };
 
-describe('each property has a wrong log that breaks it', () => {
+describe('the exploration catches a broken log that violates', () => {
   test.each<[PropertyName, LogNodeFunctions, LogBounds]>([
     ['promise-monotone', forgetting('log-promised', 'log-accepted'), crashing],
     ['one-value-per-ballot', forgetting('log-round', 'log-promised', 'log-accepted'), { ...crashing, slots: 2 }],
@@ -109,7 +111,7 @@ describe('each property has a wrong log that breaks it', () => {
   });
 });
 
-test('replicas that may not lead are alike: their orders are one state', () => {
+test('symmetry reduction treats all permutations of the replicas that never lead as one state', () => {
   const bounds = { ...five, replicas: 4, leaders: 1 };
   const count = (usesSymmetryReduction: boolean): { readonly plain: number; readonly sorted: ReadonlySet<string> } => {
     const world = createLogWorld({ ...optionsOf(bounds), usesSymmetryReduction });
@@ -141,7 +143,7 @@ test('replicas that may not lead are alike: their orders are one state', () => {
   expect(plain.plain).toBeGreaterThan(2 * symmetric.plain);
 });
 
-test('two cores share the work with the same counts as one', async () => {
+test('two shards give the same counts as one', async () => {
   const alone = await explore(optionsOf(three));
   const { states, depth, transitions } = await explore(optionsOf(three), 2);
   expect({ states, depth, transitions }).toEqual({

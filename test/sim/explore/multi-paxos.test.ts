@@ -25,7 +25,10 @@ describe('the states of the specification', () => {
   );
 });
 
-/** Random faults in the mix that shows this quirk; members stay as they are. */
+/**
+ * Maps a random run to the model. The run uses the faults that reveal the bug `shape`, except wiped disks and
+ * membership changes.
+ */
 function follow(shape: LogBugName, quirks: readonly LogBugName[], seed: number, runsPerHighLoad = 0): Mapping {
   const swarm = logBugSetupOf(shape);
   const faults = swarm.logProfile.faults.filter((fault) => fault !== 'wipe' && fault !== 'change');
@@ -42,7 +45,10 @@ function follow(shape: LogBugName, quirks: readonly LogBugName[], seed: number, 
 
 const seeds = isLong ? 300 : 6;
 
-/** Whose steps leave the model soon; what the others get wrong is no matter of agreement, or of members that change. */
+/**
+ * Bugs that soon cause a step which the model does not allow. The list omits bugs that concern membership changes or do
+ * not affect agreement.
+ */
 const astray: readonly LogBugName[] = [
   'omits-slots-from-promise',
   'one-part-is-a-promise',
@@ -54,7 +60,7 @@ const astray: readonly LogBugName[] = [
 
 describe('each step of a random run of the log is a step of the model', () => {
   test.each<LogBugName>(['adopts-lowest-pvalue', 'decides-across-ballots', 'counts-refusals'])(
-    'under the faults that show %s',
+    'under the faults that reveal %s',
     (shape) => {
       for (let seed = 1; seed <= seeds; seed++) {
         const { stray, taken } = follow(shape, [], seed);
@@ -64,7 +70,7 @@ describe('each step of a random run of the log is a step of the model', () => {
     },
   );
 
-  test('under load, too, where what several steps say is joined', () => {
+  test('also under load, when the messages of several steps are joined', () => {
     for (let seed = 1; seed <= seeds; seed++) {
       const { stray, taken } = follow('adopts-lowest-pvalue', [], seed, 1);
       expect({ seed, stray }).toEqual({ seed, stray: null });
@@ -72,7 +78,7 @@ describe('each step of a random run of the log is a step of the model', () => {
     }
   });
 
-  test.each(astray)('but not if it %s', (quirk) => {
+  test.each(astray)('but not with the bug %s', (quirk) => {
     let seed = 1;
     while (seed < 100 && follow(quirk, [quirk], seed).stray === null) seed++;
     expect(seed).toBeLessThan(100);

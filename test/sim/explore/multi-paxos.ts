@@ -10,7 +10,7 @@
 export type Vote = { readonly ballot: number; readonly command: string };
 
 export type Entry = {
-  /** `open`: of an older ballot than the one that the replica is in. */
+  /** `open` means that the entry was accepted in an older ballot than the replica's current ballot. */
   readonly status: 'empty' | 'open' | 'accepting' | 'committed';
   readonly command: string | null;
   readonly vote: Vote | null;
@@ -19,12 +19,15 @@ export type Entry = {
 export type Replica = {
   /** Highest ballot that it promised or accepted in. */
   readonly promised: number;
-  /** Its own ballot whose first phase is done; 0 for none. */
+  /** The replica's own ballot for which phase 1 is complete, or 0. */
   readonly prepared: number;
-  /** In the order of the slots, without a gap. */
+  /** The executed commands, in slot order and without gaps. */
   readonly executed: readonly string[];
   readonly entries: readonly Entry[];
-  /** All that it ever sent. It lies with its sender: so replicas that are alike are equal, messages and all. */
+  /**
+   * All messages that the replica has sent. They are stored with their sender, so that symmetric replicas compare
+   * equal, including their messages.
+   */
   readonly sent: {
     readonly prepares: readonly number[];
     readonly promises: readonly { readonly ballot: number; readonly votes: readonly (Vote | null)[] }[];
@@ -40,7 +43,7 @@ export type Cluster = {
   readonly phase2: number;
 };
 
-/** Null where the rule does not allow the step. */
+/** The state after a step, or null if the rule does not allow the step. */
 export type Next = Cluster | null;
 
 const emptyEntry: Entry = { status: 'empty', command: null, vote: null };
@@ -71,7 +74,7 @@ export function begin(cluster: Cluster, who: number, ballot: number): Next {
   }));
 }
 
-/** Whoever has promised nothing higher promises, and tells all of its votes. */
+/** A replica that has promised no higher ballot promises this one, and reports all its votes. */
 export function promise(cluster: Cluster, who: number, ballot: number): Next {
   if (ownerOf(cluster, ballot) < 0 || ballot < at(cluster, who).promised) return null;
   return changed(cluster, who, (replica) => {
@@ -84,8 +87,8 @@ export function promise(cluster: Cluster, who: number, ballot: number): Next {
 }
 
 /**
- * One command for each ballot and slot; and it is the highest-numbered one that some quorum of promises tells of, or
- * any if that quorum tells of none.
+ * The ballot's owner proposes one command in each slot. It must be the command of the highest vote that some quorum of
+ * promises reports. If that quorum reports no vote, any command is allowed.
  */
 export function propose(cluster: Cluster, who: number, { slot, ballot, command }: Vote & { slot: number }): Next {
   if (ownerOf(cluster, ballot) !== who) return null;
@@ -101,7 +104,7 @@ export function propose(cluster: Cluster, who: number, { slot, ballot, command }
   }));
 }
 
-/** A vote for what was proposed, unless a higher ballot was promised. */
+/** A replica votes for a proposal, unless it has promised a higher ballot. */
 export function accept(cluster: Cluster, who: number, slot: number, ballot: number): Next {
   const proposal = proposalsOf(cluster).find((each) => each.ballot === ballot && each.slot === slot);
   if (proposal === undefined || ballot < at(cluster, who).promised) return null;
@@ -118,11 +121,14 @@ export function accept(cluster: Cluster, who: number, slot: number, ballot: numb
   });
 }
 
-/** What a quorum accepted in one ballot may be known to anybody. */
+/** Any replica may commit a command that a quorum has accepted in one ballot. */
 export const commit = (cluster: Cluster, who: number, slot: number, command: string): Next =>
   isChosen(cluster, slot, command) ? believe(cluster, who, slot, command) : null;
 
-/** Without a proof: no rule, but what others do with a slot that they take for decided. All slots in a row are executed. */
+/**
+ * Commits a slot without checking that its command is chosen, and executes all consecutive committed slots. This is a
+ * helper, not a rule of the model.
+ */
 export const believe = (cluster: Cluster, who: number, slot: number, command: string): Cluster =>
   changed(cluster, who, (replica) => {
     const entries = withEntry(replica, slot, { ...entryOf(replica, slot), status: 'committed', command });
@@ -136,7 +142,7 @@ export const believe = (cluster: Cluster, who: number, slot: number, command: st
 const isChosen = (cluster: Cluster, slot: number, command: string): boolean =>
   chosenAt(cluster, slot).includes(command);
 
-/** One command at most, if the rules were kept. */
+/** Returns the chosen commands of a slot. There is at most one if all steps followed the rules. */
 export const chosenAt = (cluster: Cluster, slot: number): readonly string[] =>
   proposalsOf(cluster)
     .filter((each) => each.slot === slot && votesFor(cluster, slot, each.ballot) >= cluster.phase2)
@@ -157,8 +163,8 @@ export const highest = (votes: readonly (Vote | null | undefined)[]): Vote | nul
   votes.reduce<Vote | null>((top, vote) => (vote && vote.ballot > (top?.ballot ?? 0) ? vote : top), null);
 
 /**
- * With the promise of each replica that tells least against it: those whose vote for the slot is not above the highest
- * one for this command, or who have none.
+ * Whether a phase-1 quorum of promises allows this command. Each promise must report no vote for the slot, or a vote
+ * that is no higher than some reported vote for this command. Any promise of a replica for this ballot may be used.
  */
 function isAllowed(cluster: Cluster, slot: number, ballot: number, command: string): boolean {
   const told = cluster.replicas.map(({ sent }) => sent.promises.filter((each) => each.ballot === ballot));

@@ -28,7 +28,10 @@ const numberOfBallot = (bounds: SingleDecreeBounds, { round, node }: Proposal['b
 const valueNumber = (bounds: SingleDecreeBounds, value: string): number =>
   Array.from({ length: bounds.proposers }, (_, place) => valueOfProposer(place)).indexOf(value);
 
-/** What the step sent, in the words of the model. A promise in a ballot that its acceptor is in already says nothing. */
+/**
+ * Translates the messages that the step sent into messages of the model. A repeated promise for the acceptor's current
+ * ballot is omitted.
+ */
 function saidBy(
   { bounds, configuration }: SingleDecreeWorld,
   { node, outcome }: TrailStep,
@@ -66,7 +69,10 @@ function modelOf(world: SingleDecreeWorld, state: Int32Array, msgs: readonly str
 
 type Strays = { readonly pairs: number; readonly models: ReadonlySet<string>; readonly stray: string | null };
 
-/** Every state with every history of it; `stray` is a step that the model does not have. */
+/**
+ * Explores every state with every history of messages that leads to it. `stray` is a step that the model does not
+ * allow.
+ */
 function follow(
   options: { readonly core: SingleDecreeFunctions; readonly bounds: SingleDecreeBounds },
   pairsMax: number | null,
@@ -106,7 +112,7 @@ function follow(
   return { pairs: seen.size, models: new Set(allowed.keys()), stray };
 }
 
-/** With two proposers on three acceptors there are millions of histories: the first ones here, many more at length. */
+/** Two proposers and three acceptors have millions of histories, so the test checks only the first ones. */
 const pairsMax = process.env.PAXOS_TUI_LONG === undefined ? 5_000 : 300_000;
 
 test.each<[string, SingleDecreeBounds, pairs: number | null]>([
@@ -115,7 +121,7 @@ test.each<[string, SingleDecreeBounds, pairs: number | null]>([
   ['two proposers on two acceptors, two rounds', { ...small, acceptors: 2, rounds: 2 }, pairsMax],
   ['two proposers on three acceptors', small, pairsMax],
   ['two proposers, a crash and a duplicate', { ...small, duplicates: 1, crashes: 1 }, pairsMax],
-])('%s: steps of the model alone', (_name, bounds, pairs) => {
+])('%s: the model allows every step', (_name, bounds, pairs) => {
   const followed = follow({ core: singleDecreeFunctions, bounds }, pairs);
   expect(followed.stray).toBeNull();
   expect(followed.pairs).toBeGreaterThan(500);
@@ -124,14 +130,14 @@ test.each<[string, SingleDecreeBounds, pairs: number | null]>([
   for (const model of followed.models) expect(keys.has(model)).toBe(true);
 });
 
-test.each(['accept-respects-promise', 'safe-at'])('a core that breaks %s leaves the model', (property) => {
+test.each(['accept-respects-promise', 'safe-at'])('the model refuses a version that breaks %s', (property) => {
   const broken = brokenCores.find((each) => each.property === property);
   expect(
     follow({ core: broken?.core ?? singleDecreeFunctions, bounds: { ...small, acceptors: 2 } }, null).stray,
   ).not.toBeNull();
 });
 
-test('ballots become numbers in their own order', () => {
+test('ballots are mapped to numbers in the same order', () => {
   const bounds = { ...small, rounds: 2 };
   const ballots = [1, 2].flatMap((round) => [0, 1].map((node) => ({ round, node: node as NodeId })));
   const sorted = [...ballots].sort(compareBallots);

@@ -36,19 +36,19 @@ export type Sizes = {
 
 type Model = {
   readonly cluster: Cluster;
-  /** Slots whose decision was told to all. */
+  /** Slots whose decision was announced to all replicas. */
   readonly notices: readonly number[];
   /** Requests without an answer. */
   readonly pending: readonly string[];
-  /** What clients saw, in order. */
+  /** The requests and answers that clients observed, in order. */
   readonly observed: readonly string[];
-  /** Replicas that saw that all is done. */
+  /** For each replica, whether it has terminated because all requests are answered. */
   readonly ended: readonly boolean[];
 };
 
 const slotsOf = ({ writes, reads }: Sizes): number => writes.length + reads.length;
 
-/** Distinct states, where replicas that only differ by name are one; the depth as TLC counts it. */
+/** Counts the states, treating permutations of the replicas as one state. The depth is counted as in TLC. */
 export function countStates(sizes: Sizes): {
   readonly states: number;
   readonly depth: number;
@@ -81,7 +81,7 @@ export function countStates(sizes: Sizes): {
 function stepsOf(model: Model, sizes: Sizes): readonly Model[] {
   const { cluster, pending, observed, ended } = model;
   if (pending.length === 0 && observed.length === 2 * slotsOf(sizes)) {
-    // All end, one by one, and then for ever.
+    // The replicas terminate one by one, and then the state repeats forever.
     if (ended.every((each) => each)) return [model];
     return ended.flatMap((each, who) => (each ? [] : [{ ...model, ended: ended.with(who, true) }]));
   }
@@ -96,7 +96,7 @@ function stepsOf(model: Model, sizes: Sizes): readonly Model[] {
   ]);
 }
 
-/** Of the ballot that it is in, its own or another's. */
+/** Whether the replica owns the highest ballot that it has promised. */
 const leads = (cluster: Cluster, who: number): boolean => ownerOf(cluster, at(cluster, who).promised) === who;
 
 const only = (model: Model, cluster: Next): readonly Model[] => (cluster === null ? [] : [{ ...model, cluster }]);
@@ -116,7 +116,7 @@ function becomesLeader(model: Model, sizes: Sizes, who: number): readonly Model[
 const hearsPrepare = (model: Model, sizes: Sizes, who: number): readonly Model[] =>
   ballotsAbove(at(model.cluster, who), sizes).flatMap((ballot) => only(model, promise(model.cluster, who, ballot)));
 
-/** With all promises that there are. What is pending, or told of, is proposed again. */
+/** Completes phase 1 with all promises sent so far. Commands of open slots and reported commands are proposed again. */
 function takesOffice(model: Model, who: number): readonly Model[] {
   const { cluster } = model;
   const { promised: ballot, prepared, entries } = at(cluster, who);
@@ -173,9 +173,9 @@ function countsVotes(model: Model, sizes: Sizes, who: number): readonly Model[] 
 }
 
 /**
- * It commits whatever it has in that slot, of an older ballot perhaps: a notice names none. This is no rule of
- * Multi-Paxos (with `commit` in its place there are 432 states fewer), and clients never see it, which is all that is
- * checked there.
+ * A follower commits the command that it has in the slot, which may be from an older ballot, because a notice contains
+ * no ballot. Multi-Paxos does not allow this step (with `commit` instead, there are 432 fewer states). The
+ * specification checks only what clients observe, and they never observe this step.
  */
 function hearsDecision(model: Model, sizes: Sizes, who: number): readonly Model[] {
   const { cluster, notices } = model;
@@ -193,7 +193,9 @@ function acceptingAt(cluster: Cluster, who: number, slot: number, sizes: Sizes):
 const withEvent = (observed: readonly string[], event: string): readonly string[] =>
   observed.includes(event) ? observed : [...observed, event];
 
-/** Equal for states that differ by the names of replicas alone: nothing in one names another. */
+/**
+ * Returns a key that is equal for all permutations of the replicas. This works because no replica refers to another.
+ */
 function keyOf({ cluster, notices, pending, observed, ended }: Model): string {
   const replicas = cluster.replicas.map((replica, who) => 2 * numberOf(replica) + (ended[who] === true ? 1 : 0)).sort();
   return `${replicas.join()}|${notices.join()}|${pending.join()}|${observed.join()}`;
@@ -202,7 +204,7 @@ function keyOf({ cluster, notices, pending, observed, ended }: Model): string {
 const known = new WeakMap<Replica, number>();
 const numbers = new Map<string, number>();
 
-/** One number for equal replicas, in whatever order they sent what they sent. */
+/** Returns the same number for equal replicas, regardless of the order in which they sent their messages. */
 function numberOf(replica: Replica): number {
   const own = known.get(replica);
   if (own !== undefined) return own;

@@ -18,7 +18,7 @@ import { exploreHere } from './explore-here.js';
 
 const toTheEnd = { statesMax: null, onProgress: () => {}, isStopped: () => false };
 
-/** All states, one by one; `plain` counts the orders of the acceptors in which each of them comes. */
+/** Counts all states. `plain` also counts each distinct permutation of the acceptors in a state. */
 function allStates(world: SingleDecreeWorld): { readonly states: number; readonly plain: number } {
   const seen = new Set<string>();
   let frontier: Int32Array[] = [];
@@ -40,7 +40,7 @@ function allStates(world: SingleDecreeWorld): { readonly states: number; readonl
   return { states: seen.size, plain };
 }
 
-describe('acceptors that are alike are one state', () => {
+describe('symmetry reduction of acceptors', () => {
   test.each<[string, SingleDecreeBounds]>([
     ['one proposer and a learner', { ...small, proposers: 1, learners: 1 }],
     ['one proposer, a crash and a duplicate', { ...small, proposers: 1, crashes: 1, duplicates: 1 }],
@@ -48,7 +48,7 @@ describe('acceptors that are alike are one state', () => {
     ['four acceptors', { ...small, proposers: 1, acceptors: 4, duplicates: 'any' }],
     ['a duel on two acceptors', { ...small, acceptors: 2 }],
     ['timers', { ...small, proposers: 1, acceptors: 2, timers: 1 }],
-  ])('%s: their orders add up to the states that there are without that', (_name, bounds) => {
+  ])('%s: the permutations add up to the number of states without the reduction', (_name, bounds) => {
     const symmetric = allStates(
       createSingleDecreeWorld({
         core: singleDecreeFunctions,
@@ -83,8 +83,8 @@ describe('acceptors that are alike are one state', () => {
   );
 });
 
-describe('the work is shared', () => {
-  test('by three cores with the same counts as by one', async () => {
+describe('an exploration with several shards', () => {
+  test('gives the same counts with three shards as with one', async () => {
     const options: SingleDecreeWorldOptions = {
       core: singleDecreeFunctions,
       bounds: { ...small, acceptors: 2, learners: 1 },
@@ -101,7 +101,7 @@ describe('the work is shared', () => {
     });
   });
 
-  test('by threads, to which only data can be sent', async () => {
+  test('exchanges only plain data between shards, as threads require', async () => {
     const withFunction: SingleDecreeFunctions = {
       ...singleDecreeFunctions,
       create(options) {
@@ -129,7 +129,7 @@ describe('the work is shared', () => {
     expect(shared).toMatchObject({ end: { state: 'complete' }, states: 913, depth: 18 });
   });
 
-  test('and the same breach is found, whoever finds it', async () => {
+  test('finds the same violation with four shards as with one', async () => {
     const [broken] = brokenCores.filter(({ property }) => property === 'agreement');
     if (broken === undefined) throw new Error('no such core');
     const options: SingleDecreeWorldOptions = {
@@ -147,7 +147,7 @@ describe('the work is shared', () => {
 });
 
 describe('an exploration ends early', () => {
-  test('where it is told to, without a word on what it did not see', async () => {
+  test('at its limit of states or when it is stopped, and then does not report that it is complete', async () => {
     const options: SingleDecreeWorldOptions = {
       core: singleDecreeFunctions,
       bounds: small,

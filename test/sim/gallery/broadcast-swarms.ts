@@ -20,7 +20,7 @@ const swarm: BroadcastSwarm = {
   values: ['one', 'one', 'two', 'three', 'one', 'four', 'five', 'six'],
 };
 
-/** Random schedules hardly ever show these. */
+/** Bugs that random schedules hardly ever reveal. */
 export const hardlyShown: ReadonlySet<BugName> = new Set<BroadcastBugName>([
   'believes-any-table',
   'unites-runs',

@@ -8,7 +8,7 @@ import { clusterPreset, layoutWithSeparateRoles } from '../../../src/sim/scenari
 import { broadcastSwarmPreset } from './broadcast-swarms.js';
 import { logSwarmPreset } from './log-swarm-preset.js';
 
-/** The cluster of its swarm. Without quirks it is the same one, sound. */
+/** Returns the cluster in which random schedules reveal this bug. With empty `quirks`, its nodes have no bug. */
 export function exhibitPreset({ name }: BrokenVersion, quirks: readonly BugName[]): Preset {
   if (isBroadcastBug(name)) return broadcastSwarmPreset(quirks);
   if (isLogBug(name)) return logSwarmPreset(logBugSetupOf(name), quirks);

@@ -7,7 +7,7 @@ import { brokenSingleDecreeVersions } from '../../../src/sim/gallery/broken-vers
 import { breaksAgreement, killOf, runExhibit } from './kills.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** The seeds are counted from each of these; the quick run begins at a seed that shows both. */
+/** Returns the first seed of each search. The quick run starts at a seed that reveals both violations. */
 const beginningsOf = (name: string): readonly number[] =>
   isLong ? [1, 10_001, 20_001, 30_001, 40_001] : [shownBy[name] ?? 1];
 const shownBy: Readonly<Record<string, number>> = {
@@ -20,9 +20,9 @@ const shownBy: Readonly<Record<string, number>> = {
   'answers-with-a-vote': 11,
   'never-asks-itself': 41,
 };
-/** Few need more than forty; docs/gallery.md has the figures. */
+/** Few bugs need more than forty seeds; docs/gallery.md has the figures. */
 const seedsMax = isLong ? 4000 : 1000;
-/** So many of these seeds the sound core is tried with beside, at most: ten thousand others it has to itself. */
+/** Maximum number of these seeds that are also run without the bug. Other tests run many more on the correct code. */
 const soundSeedsMax = isLong ? 4000 : 5;
 
 describe('random schedules', () => {

@@ -16,14 +16,17 @@ import { verdictAlone } from '../judged.js';
 export const isOfDecrees = ({ name }: BrokenVersion): boolean =>
   brokenSingleDecreeVersions.some((each) => each.name === name);
 
-/** Most quirks of logs and broadcasts, and all that break progress, leave agreement alone. */
+/** Whether the bug is expected to break agreement. Most bugs of logs and broadcasts do not, nor do bugs of progress. */
 export const breaksAgreement = (brokenVersion: BrokenVersion): boolean =>
   isOfDecrees(brokenVersion) && brokenVersion.breaks !== 'progress';
 
-/** Seeds from the first one to that which shows it, or null within the limit. */
+/**
+ * Number of seeds until the bug's own property (`inner`) and agreement were violated; null if that did not happen
+ * within the limit.
+ */
 export type Kill = { readonly inner: number | null; readonly agreement: number | null };
 
-/** Goes on after the first violation, until both were seen or `seedsMax` seeds were run. */
+/** Runs seeds until all expected violations have occurred, or until `seedsMax` seeds have run. */
 export function killOf(brokenVersion: BrokenVersion, firstSeed: number, seedsMax: number): Kill {
   let [inner, agreement]: (number | null)[] = [null, null];
   for (let seeds = 1; seeds <= seedsMax && (inner === null || agreement === null); seeds++) {
@@ -38,7 +41,7 @@ export function killOf(brokenVersion: BrokenVersion, firstSeed: number, seedsMax
   return { inner: inner ?? null, agreement: agreement ?? null };
 }
 
-/** One seed of its swarm, with the quirk or, for comparison, without. */
+/** Runs one seed with the bug's cluster and faults. If `isWrong` is false, the bug is off, for comparison. */
 export function runExhibit(brokenVersion: BrokenVersion, seed: number, isWrong: boolean): SeedResult {
   const preset = exhibitPreset(brokenVersion, isWrong ? [brokenVersion.name] : []);
   const profiles = faultProfilesOf({ quirks: [brokenVersion.name] });

@@ -8,7 +8,7 @@ import { killOf, runExhibit } from './kills.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** The seeds are counted from each of these; the quick run begins at the first seed that shows it. */
+/** Returns the first seed of each search. The quick run starts at the first seed that reveals the bug. */
 const beginningsOf = (name: string): readonly number[] => (isLong ? [1, 10_001, 20_001] : [shownBy[name] ?? 1]);
 const shownBy: Readonly<Record<string, number>> = {
   'forgets-mark': 19,
@@ -22,7 +22,7 @@ const shownBy: Readonly<Record<string, number>> = {
   'reads-unconfirmed': 69,
 };
 const seedsMax = isLong ? 1000 : 400;
-/** So many seeds of the same swarm the sound core is tried with beside, at most. */
+/** Maximum number of these seeds that are also run without the bug. */
 const soundSeedsMax = isLong ? 100 : 5;
 
 describe('random schedules of a log', () => {

@@ -7,7 +7,7 @@ import type { Preset } from '../../../src/schema/preset.js';
 import type { LogBugSetup } from '../../../src/sim/gallery/bug-setups.js';
 import { clusterPreset } from '../../../src/sim/scenario/cluster.js';
 
-/** Random faults hardly ever come to where these show: scenarios and walks in strokes do. */
+/** Bugs that random faults hardly ever reveal. They need a scenario or a random walk. */
 export const shownByHandAlone: ReadonlySet<BugName> = new Set<LogBugName>([
   'claims-above-its-ballot',
   'leads-after-snapshot',
@@ -17,7 +17,10 @@ export const shownByHandAlone: ReadonlySet<BugName> = new Set<LogBugName>([
   'answers-end-once',
 ]);
 
-/** Each client works in three lanes on three keys that all share: puts of values of its own, and reads. */
+/**
+ * Returns a preset in which each client has one lane for each of three shared keys. A lane appends unique values and
+ * reads them, or only reads.
+ */
 export function logSwarmPreset(swarm: LogBugSetup, quirks: readonly BugName[]): Preset {
   let next = 0;
   const take = (count: number): readonly NodeId[] => Array.from({ length: count }, () => nodeId(next++));

@@ -17,7 +17,7 @@ const rows = page
   .filter((line) => line.startsWith('| `'))
   .map((line) => line.split('|').map((cell) => cell.trim()));
 
-/** Of single decrees, then of logs, then of broadcasts. */
+/** The page lists the bugs of single decrees first, then those of logs, then those of broadcasts. */
 const logsEnd = brokenSingleDecreeVersions.length + brokenLogVersions.length;
 const [ofDecrees, ofLogs] = [
   rows.slice(0, brokenSingleDecreeVersions.length),
@@ -26,14 +26,14 @@ const [ofDecrees, ofLogs] = [
 const ofBroadcasts = rows.slice(logsEnd);
 const shrunkTo = /^(\d+) \([a-z0-9-]+\)$/;
 
-test('has a row for each quirk, as npm run bench -- gallery writes it', () => {
+test('the page has a row for each bug, as npm run bench -- gallery writes it', () => {
   const told = rows.map(([, name, sentence, breaks]) => ({ name, sentence, breaks }));
   expect(told).toEqual(
     allBrokenVersions.map(({ name, sentence, breaks }) => ({ name: `\`${name}\``, sentence, breaks })),
   );
 });
 
-test('every quirk of single decrees was caught and, if it breaks agreement, shrunk to at most 40 commands', () => {
+test('every bug of single decrees was caught and, if it breaks agreement, shrunk to at most 40 commands', () => {
   for (const [, name, , breaks, inner, agreement, shrunk = ''] of ofDecrees) {
     if (breaks === 'progress') {
       expect({ name, inner, agreement, shrunk }).toEqual({
@@ -53,13 +53,13 @@ test('every quirk of single decrees was caught and, if it breaks agreement, shru
   }
 });
 
-/** Of its scenario, each of which has its answer behind it. */
+/** Counts the commands in the bug's scenario. Each command is followed by a `----` line and its output. */
 function commandsOf(name: string): string {
   const scenario = readFileSync(new URL(`../../../gallery/${name}.txt`, import.meta.url), 'utf8');
   return String(scenario.split('\n').filter((line) => line === '----').length);
 }
 
-test('of quirks of broadcasts the lengths of the scenarios are told, and how soon some are caught', () => {
+test('each bug of broadcasts has its scenario’s length, and a number of seeds if random schedules catch it', () => {
   for (const [, quoted = '', , , inner, byHand] of ofBroadcasts) {
     const name = quoted.replaceAll('`', '');
     const isCaught = ![...hardlyShown].some((known) => known === name);
@@ -71,7 +71,7 @@ test('of quirks of broadcasts the lengths of the scenarios are told, and how soo
   }
 });
 
-test('every quirk of logs was caught, nearly all were shrunk, and the lengths of their scenarios are told', () => {
+test('each bug of logs has its scenario’s length; if random schedules catch it, it is nearly always shrunk', () => {
   for (const [, quoted = '', , , inner, byHand] of ofLogs) {
     const name = quoted.replaceAll('`', '');
     const isCaught = !isShownByHandAlone(name);

@@ -19,7 +19,7 @@ const folder = join(import.meta.dirname, '../../../gallery');
 const commandsMax = 40;
 
 describe('the gallery', () => {
-  test('has a scenario for each quirk, and no other', () => {
+  test('has a scenario for each bug, and no other files', () => {
     expect(readdirSync(folder).sort()).toEqual(bugNames.map((name) => `${name}.txt`).sort());
   });
 
@@ -52,16 +52,16 @@ describe('the gallery', () => {
     },
   );
 
-  test.each(bugNames)('%s: the same commands do the sound core no harm', (name) => {
+  test.each(bugNames)('%s: the same commands violate nothing without the bug', (name) => {
     const text = readFileSync(join(folder, `${name}.txt`), 'utf8').replace(` quirk=${name}`, '');
     const replay = replayScenario(text, createMachine, true);
     if (!replay.ok) throw new Error(`${name}:${replay.line}: ${replay.reason}`);
     expect(text).not.toContain('quirk=');
-    // What a hand put into flight has no sender that is known.
+    // An injected message has no step that sent it, so the checker cannot verify everything.
     const hasStrays = replay.blocks.some(({ command }) => command.startsWith('inject'));
     const holds = hasStrays ? /^not everything is known: / : /^all properties hold so far$/;
     expect(replay.blocks.at(-1)?.actualLines).toEqual([expect.stringMatching(holds)]);
-    // The schedule is not passed over as a whole: most of its commands mean something there, too.
+    // At least half of the commands must still be possible without the bug, or the test would prove little.
     const idle = replay.blocks.filter(({ actualLines }) => actualLines[0]?.startsWith('(passed over'));
     expect(idle.length).toBeLessThanOrEqual(replay.blocks.length / 2);
   });

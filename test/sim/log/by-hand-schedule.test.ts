@@ -11,7 +11,7 @@ import { presetNamed } from '../judged.js';
 
 const schedules = process.env.PAXOS_TUI_LONG === undefined ? 10 : 1_000;
 
-test.each(['join', 'reconfigure'])('of %s: the log is one, and all is answered once it heals', async (name) => {
+test.each(['join', 'reconfigure'])('%s: nothing is violated, and all is answered after the faults', async (name) => {
   const preset = smallPresetOf(await presetNamed(name));
   for (let seed = 1; seed <= schedules; seed++) {
     const judge = createJudge();

@@ -19,7 +19,7 @@ const preset = smallPresetOf(await presetNamed('stress'));
 
 type Join = typeof joinSends;
 
-/** Properties that some seed broke, up to the first one of which `isEnough`. */
+/** Returns the properties that any seed violated. Stops early once `isEnough` returns true. */
 function brokenBy(join: Join, isEnough: (broken: ReadonlySet<PropertyName>) => boolean): ReadonlySet<PropertyName> {
   const broken = new Set<PropertyName>();
   for (let seed = 1; seed <= seeds && !isEnough(broken); seed++) {
@@ -33,7 +33,7 @@ function brokenBy(join: Join, isEnough: (broken: ReadonlySet<PropertyName>) => b
   return broken;
 }
 
-test('joined as they are, messages break nothing, and all is answered once the world heals', () => {
+test('correctly joined messages violate nothing, and all operations are answered after the faults end', () => {
   const joined = new Map<string, number>();
   const count = (steps: readonly Effect[][], by: number): void => {
     for (const effect of steps.flat()) {
@@ -50,7 +50,7 @@ test('joined as they are, messages break nothing, and all is answered once the w
   expect(often.sort()).toEqual(['client-reply', 'client-request', 'slot-accept', 'slot-accepted']);
 });
 
-/** After joining, each message of a type is said in another way. */
+/** Returns a broken `joinSends`, which changes each message of this type after joining. */
 const joinedWrongly =
   <Type extends LogMessage['type']>(type: Type, change: (message: LogMessage & { type: Type }) => LogMessage): Join =>
   (steps) => {
@@ -64,10 +64,10 @@ const joinedWrongly =
     }
   };
 
-describe('joined wrongly, they are caught', () => {
+describe('wrongly joined messages are caught', () => {
   test.each<readonly [string, PropertyName, Join]>([
     [
-      'a vote for a slot more than was accepted',
+      'a vote for one more slot than was accepted',
       'accept-respects-promise',
       joinedWrongly('slot-accepted', (vote) => ({ ...vote, count: vote.count + 1 })),
     ],
@@ -77,7 +77,7 @@ describe('joined wrongly, they are caught', () => {
       joinedWrongly('slot-accept', (proposal) => ({ ...proposal, values: proposal.values.toReversed() })),
     ],
     [
-      'all slots of a proposal said to be decided',
+      'a proposal that marks its own slots as decided',
       'learned-means-chosen',
       joinedWrongly('slot-accept', (p2a) => ({ ...p2a, decided: (p2a.first + p2a.values.length) as typeof p2a.first })),
     ],

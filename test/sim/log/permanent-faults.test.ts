@@ -17,7 +17,7 @@ import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
 import { presetNamed } from '../judged.js';
 import { appends, runToAnswers, startCluster } from '../log-cluster.js';
 
-test.each([60, 150, 400])('messages that take %i ms each elect a leader, and let members come and go', (delay) => {
+test.each([60, 150, 400])('with a message delay of %i ms, replicas elect leaders and change members', (delay) => {
   const rules = [{ ...noFault, delayMinMs: delay, delayMaxMs: delay }];
   const cluster = startCluster({ lanes: [appends(1, 3)], log: { joiners: [nodeId(4)] }, rules });
   runToAnswers(cluster, 3);
@@ -30,7 +30,7 @@ test.each([60, 150, 400])('messages that take %i ms each elect a leader, and let
   runToAnswers(cluster, 5);
 });
 
-test('where one alone hears all, it leads, though any other could be elected without a word', () => {
+test('the only replica that reaches all others leads, although a phase-1 quorum is a single member', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const log = { quorums: { phase1: 1, phase2: 3 } };
     const cluster = startCluster({ lanes: [appends(1, 2)], log, seed });
@@ -44,11 +44,11 @@ test('where one alone hears all, it leads, though any other could be elected wit
   }
 });
 
-/** Wrong replicas are caught within 25. */
+/** The broken replicas below are caught within 25 seeds. */
 const [seeds, soundSeeds] = process.env.PAXOS_TUI_LONG === undefined ? [25, 8] : [2_000, 2_000];
 const lasting = { ...defaultLogProfile, runsPerPermanentFault: 1 };
 
-/** Seeds after whose healing something is missing for ever. */
+/** Returns the seeds that leave unfinished work after the temporary faults have ended. */
 async function stuckIn(
   name: string,
   machines: (options: MachineOptions) => Machine,
@@ -74,14 +74,14 @@ async function stuckIn(
   return stuck;
 }
 
-test.each(['replicas', 'stress'])('of %s: all is answered, and all that are heard know it', async (name) => {
+test.each(['replicas', 'stress'])('%s: no work stays unfinished under permanent faults', async (name) => {
   expect(await stuckIn(name, createMachine, soundSeeds)).toEqual([]);
 });
 
 test.each([
-  ['whoever lost its disk has no vote', 'stress', 900_264, { phase1: 3, phase2: 3 }],
-  ['who led before it was started again leads no more', 'replicas', 815_123, { phase1: 3, phase2: 3 }],
-])('among the few that stay %s', async (_title, name, seed, quorums) => {
+  ['a node that lost its disk has no vote', 'stress', 900_264, { phase1: 3, phase2: 3 }],
+  ['a restarted leader no longer leads', 'replicas', 815_123, { phase1: 3, phase2: 3 }],
+])('when only a minimal quorum remains, %s', async (_title, name, seed, quorums) => {
   const preset = smallPresetOf(await presetNamed(name));
   const { configuration } = preset;
   const given = { ...preset, configuration: { ...configuration, log: { ...logSettingsOf(configuration), quorums } } };
@@ -92,7 +92,7 @@ test.each([
   });
 });
 
-/** It listens for answers to its question whether others hear a leader no longer than a timer runs. */
+/** A broken replica that ignores pre-vote replies which arrive after the pre-vote timeout. */
 function createHasty(options: MachineOptions): Machine {
   const machine = createMachine(options);
   let ended = -1;
@@ -106,7 +106,10 @@ function createHasty(options: MachineOptions): Machine {
   };
 }
 
-/** It takes the last answer of each to a heartbeat for one that came after a change of the members was asked for. */
+/**
+ * A broken leader that counts each member's last heartbeat reply as if it had arrived after the request for a
+ * membership change.
+ */
 function createCredulous(options: MachineOptions): Machine {
   const machine = createMachine(options);
   const heard = new Map<NodeId, { readonly input: Input & { type: 'message' }; readonly message: Heard }>();
@@ -130,10 +133,10 @@ function createCredulous(options: MachineOptions): Machine {
 
 type Heard = Message & { readonly type: 'replica-status' };
 
-test('a leader that counts answers from before it was paused is caught', async () => {
+test('a leader that counts heartbeat replies from before it was paused is caught', async () => {
   expect(await stuckIn('replicas', createCredulous, seeds, 1)).toHaveLength(1);
 });
 
-test('replicas that wait a fixed time for answers are caught', async () => {
+test('replicas that wait only a fixed time for pre-vote replies are caught', async () => {
   expect(await stuckIn('replicas', createHasty, seeds, 1)).toHaveLength(1);
 });

@@ -9,7 +9,7 @@ const all = await Promise.all((await listPresets(presetsFolder)).map(({ name }) 
 const presets = all.filter(({ configuration: { log, multicast } }) => log !== undefined && multicast === undefined);
 
 describe('a small copy', () => {
-  test.each(presets.map((preset) => [preset.name, preset] as const))('of %s', (_name, preset) => {
+  test.each(presets.map((preset) => [preset.name, preset] as const))('of %s is within the limits', (_name, preset) => {
     const { configuration, clients, events, crashes, rules } = smallPresetOf(preset);
     const { log } = configuration;
     if (log === undefined) throw new Error('the copy keeps no log');
@@ -22,7 +22,7 @@ describe('a small copy', () => {
       workload === undefined ? 0 : (countOperations(workload) ?? Infinity),
     );
     expect(commands.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(smallPresetCommandsMax);
-    // Whoever works in the preset works in its copy.
+    // If any client of the preset has a workload, so does a client of the copy.
     const works = preset.clients.some(({ workload }) => workload !== undefined);
     expect(commands.some((count) => count > 0)).toBe(works);
     expect(clients.map(({ node }) => node)).toEqual(configuration.clients);

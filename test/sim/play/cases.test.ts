@@ -20,7 +20,7 @@ function walked(name: string): PlayState {
   return playground.state();
 }
 
-test('there are three', () => expect(names).toEqual(['case-1.txt', 'case-2.txt', 'case-3.txt']));
+test('the playground has three cases', () => expect(names).toEqual(['case-1.txt', 'case-2.txt', 'case-3.txt']));
 
 test.each(names)('%s is as written', async (name) => {
   const replay = replayScenario(textOf(name), createMachine);
@@ -33,7 +33,7 @@ describe('the outcome', () => {
     ['case-1.txt', '1.Amy = Oppenheimer', ['Amy', 'Ben', 'Cal', 'Dan', 'Eva']],
     ['case-2.txt', '1.Eva = Oppenheimer', ['Amy', 'Eva']],
     ['case-3.txt', '1.Eva = Barbie', ['Eva']],
-  ])('%s: %s is chosen, and %j know it', (name, proposal, knowers) => {
+  ])('%s: %s is chosen, and %j have learned it', (name, proposal, knowers) => {
     expect(walked(name)).toMatchObject({
       chosenValues: [{ proposal, learnedBy: knowers }],
       verdict: { state: 'holds' },
@@ -54,7 +54,7 @@ describe('the outcome', () => {
   });
 });
 
-test('every step of a case teaches something, in whole sentences', () => {
+test('every step of a case has an explanation in whole sentences', () => {
   for (const name of names) {
     for (const { command, explanation } of walked(name).playedCommands) {
       expect(explanation.length, `${name}: ${command}`).toBeGreaterThan(0);

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Playground, PlayState } from '../../../src/schema/playground.js';
 import { fiveFriends, playedFreely, playgroundOf } from './tables.js';
 
-/** All that a hand may do now; what it did to the story is left out by comparing states. */
+/** Returns the commands that a user can play in this state. Deliveries are listed twice, to make them more likely. */
 function choicesIn({ messages, timers, friends }: PlayState): readonly string[] {
   return [
     ...messages.flatMap(({ deliverCommand, dropCommand, duplicateCommand }) => [
@@ -27,7 +27,7 @@ function choicesIn({ messages, timers, friends }: PlayState): readonly string[] 
   ];
 }
 
-/** Each number takes one of what may be done at its time. */
+/** Plays one command for each number. The number selects among the commands that are possible at that point. */
 function playAtRandom(playground: Playground, numbers: readonly number[]): void {
   for (const number of numbers) {
     const choices = choicesIn(playground.state());
@@ -43,7 +43,7 @@ const clusters = fc.constantFrom(
   'cluster friends=Amy,Ben,Cal,Dan acceptors=3 proposers=2',
   'cluster proposers=2 acceptors=3 learners=1 clients=2',
 );
-/** What is told of steps that no correct node takes. */
+/** Matches the explanations of steps that no correct node takes. */
 const blames = new RegExp(
   [
     'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks the promise|as if it|believes',
@@ -53,7 +53,7 @@ const blames = new RegExp(
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;
 
 describe('any sequence of commands', () => {
-  test('is undone to any length and redone, and each time the world is that of the commands alone', () => {
+  test('can be undone and redone to any point, and the state equals that of playing only the kept commands', () => {
     fc.assert(
       fc.property(clusters, sequences, fc.nat(40), (cluster, numbers, back) => {
         const playground = playedFreely(cluster);
@@ -72,7 +72,7 @@ describe('any sequence of commands', () => {
     );
   });
 
-  test('is saved as a scenario that leads to the same world, and holds what Paxos promises', () => {
+  test('violates no property, and is saved as a scenario that leads to the same state', () => {
     fc.assert(
       fc.property(clusters, sequences, (cluster, numbers) => {
         const playground = playedFreely(cluster);
@@ -102,7 +102,7 @@ describe('any sequence of commands', () => {
   });
 });
 
-describe('the table', () => {
+describe('the playground', () => {
   test('a refused command says why and changes nothing', () => {
     const playground = playedFreely(fiveFriends, 'propose Amy value=Alien');
     const before = playground.state();
@@ -113,14 +113,14 @@ describe('the table', () => {
     expect(playground.state()).toEqual(before);
   });
 
-  test('nothing is undone beyond the cluster, and a new command forgets what was undone', () => {
+  test('undo stops at the cluster command, and a new command clears the redo history', () => {
     const playground = playedFreely(fiveFriends, 'propose Amy value=Alien', 'crash Ben');
     expect([playground.undo(), playground.undo(), playground.undo()]).toEqual([true, true, false]);
     playground.playCommand('crash Eva');
     expect(playground.redo()).toBe(false);
   });
 
-  test('the same command again keeps what else was undone', () => {
+  test('playing the undone command again keeps the rest of the redo history', () => {
     const playground = playedFreely(fiveFriends, 'crash Ben', 'crash Cal');
     playground.undo();
     playground.undo();
@@ -129,7 +129,7 @@ describe('the table', () => {
     expect(playground.state().playedCommands.at(-1)?.command).toBe('crash Cal');
   });
 
-  test('copies are told apart, and each command moves the one that it is of', () => {
+  test('copies of a message have distinct commands, and each command affects only one copy', () => {
     const playground = playedFreely(fiveFriends, 'propose Amy value=Alien', 'duplicate Amy->Ben prepare');
     const copies = playground.state().messages.filter(({ to }) => to === 'Ben');
     expect(copies.map(({ deliverCommand }) => deliverCommand)).toEqual([
@@ -140,7 +140,7 @@ describe('the table', () => {
     expect(playground.state().messages.map(({ to }) => to)).toEqual(['Amy', 'Ben', 'Cal', 'Dan', 'Eva']);
   });
 
-  test('a timer of what is over is left out', () => {
+  test('obsolete timers are not listed', () => {
     const timers = (...commands: readonly string[]) =>
       playedFreely('cluster friends=Amy', 'propose Amy value=Alien', ...commands)
         .state()
@@ -149,7 +149,7 @@ describe('the table', () => {
     expect(timers('deliver everything')).toEqual(['phase-resend 1.Amy decision', 'decision-resend']);
   });
 
-  test('what was played is unsaved until it is saved, and the cluster alone is nothing to save', () => {
+  test('played commands are unsaved until markSaved(), but the cluster command alone is not', () => {
     const playground = playedFreely(`# Why.\n${fiveFriends}`);
     expect(playground.state().isUnsaved).toBe(false);
     playground.playCommand('crash Ben');
@@ -165,7 +165,7 @@ describe('a scenario', () => {
   const opening = `# One.\n# Still one.\n#\n# Two.\n${fiveFriends}`;
   const text = `${opening}\n\npropose Amy value=Alien\n----\nnonsense\n\n# Three.\ncrash Ben\n\n# End.\n`;
 
-  test('is walked through with its comments at their steps', () => {
+  test('is played step by step, and shows each comment at its step', () => {
     const playground = playgroundOf(text);
     expect(playground.state().playedCommands[0]?.comment).toEqual(['One. Still one.', 'Two.']);
     expect(playground.state().scenarioProgress).toEqual({
@@ -192,7 +192,7 @@ describe('a scenario', () => {
     expect(playground.playNextStep()).toBe('the scenario has no more steps');
   });
 
-  test('is left by playing something else, and found again by undoing that', () => {
+  test('is left when another command is played, and resumed when that command is undone', () => {
     const playground = playgroundOf(text);
     playground.playCommand('crash Eva');
     expect(playground.state().scenarioProgress).toBeNull();
@@ -203,16 +203,16 @@ describe('a scenario', () => {
   });
 });
 
-describe('a message that a hand put into flight', () => {
+describe('an injected message', () => {
   const verdictOf = (...commands: readonly string[]): PlayState['verdict'] =>
     playedFreely('cluster proposers=2 acceptors=3 learners=1 clients=1', ...commands).state().verdict;
 
-  test('proves nothing, and what the nodes do with it is judged', () => {
+  test('violates no property by itself if the nodes handle it correctly', () => {
     const verdict = verdictOf('inject p1->a2 prepare 1.1', 'deliver p1->a2 prepare', 'deliver a2->p1 promise');
     expect(verdict).toEqual({ state: 'holds', property: '', text: 'no property is violated' });
   });
 
-  test('may make a decision out of nothing, which is not the fault of a node', () => {
+  test('may cause a decision without real votes, which gives the verdict "unknown"', () => {
     const votes = ['inject a2->l5 accepted 1.0 = x', 'inject a3->l5 accepted 1.0 = x', 'deliver all accepted'];
     expect(verdictOf(...votes)).toMatchObject({
       state: 'unknown',
@@ -226,12 +226,12 @@ describe('a message that a hand put into flight', () => {
   });
 });
 
-describe('what is held at a receiver', () => {
+describe('a message that is held at its receiver', () => {
   const holding = ['hold prepare', 'propose Amy value=x', 'deliver all prepare'];
   const heldIn = ({ messages }: PlayState): readonly string[] =>
     messages.filter(({ isHeld }) => isHeld).map(({ to }) => to);
 
-  test('is on the list, and its commands let it go, copy and drop it', () => {
+  test('is listed, and can be delivered, duplicated and dropped', () => {
     const playground = playedFreely('cluster friends=Amy,Ben,Cal', ...holding);
     expect(heldIn(playground.state())).toEqual(['Amy', 'Ben', 'Cal']);
     const act = (to: string, how: 'deliver' | 'drop' | 'duplicate'): void => {
@@ -244,7 +244,7 @@ describe('what is held at a receiver', () => {
     expect(heldIn(playground.state())).toEqual(['Cal', 'Cal']);
   });
 
-  test.each(['crash Ben', 'restart Ben'])('ends with its process: %s', (end) => {
+  test.each(['crash Ben', 'restart Ben'])('is lost when the receiver’s process ends: %s', (end) => {
     expect(heldIn(playedFreely('cluster friends=Amy,Ben,Cal', ...holding, end).state())).toEqual(['Amy', 'Cal']);
   });
 });

@@ -7,14 +7,14 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 export const fiveFriends = 'cluster friends=Amy,Ben,Cal,Dan,Eva';
 
-/** As `play FILE` opens it. */
+/** Creates a playground from a scenario, as `play FILE` does. */
 export function playgroundOf(text: string, title = 'play'): Playground {
   const replay = replayScenario(text, createMachine);
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
   return createPlayground({ title, script: parseScript(text, replay.blocks), createMachine });
 }
 
-/** Plays these, each of which must be possible. */
+/** Creates a playground and plays these commands. Throws if a command is refused. */
 export function playedFreely(cluster: string, ...commands: readonly string[]): Playground {
   const playground = playgroundOf(`${cluster}\n`);
   for (const command of commands) {

@@ -12,7 +12,9 @@ function replayed(commands: readonly string[]) {
   return replay;
 }
 
-/** Replays the commands after a cluster of c1 p1 p2 a1 a2 a3 l1, the last of which is late; what the last one said. */
+/**
+ * Replays the commands in a cluster of c1 p1 p2 a1 a2 a3 and l1, which starts late. Returns the last command's output.
+ */
 const lastSaid = (...commands: readonly string[]): readonly string[] =>
   replayed([cluster, ...commands]).blocks.at(-1)?.actualLines ?? [];
 
@@ -23,7 +25,7 @@ function failure(...commands: readonly string[]): string {
 }
 
 describe('a group', () => {
-  test('hears one datagram, which is delivered to all of it or to one node', () => {
+  test('receives one datagram, which can be delivered to the whole group or to one node', () => {
     expect(lastSaid('timer p1 roll', 'deliver p1->acceptors roll').filter((line) => !line.startsWith(' '))).toEqual([
       'a1 receives acceptor-probe who is there? from p1',
       'a2 receives acceptor-probe who is there? from p1',
@@ -35,7 +37,7 @@ describe('a group', () => {
     ]);
   });
 
-  test('may be meant by the n-th datagram to it', () => {
+  test('can be named as the receiver to select the n-th datagram to it', () => {
     const twice = ['timer p1 roll times=2', 'drop p1->acceptors roll [2]', 'in-flight'];
     expect(lastSaid(...twice)).toEqual(['p1 -> a1, a2, a3 acceptor-probe who is there?']);
     expect(failure(cluster, 'timer p1 roll', 'drop p1->learners roll')).toMatch(
@@ -45,7 +47,7 @@ describe('a group', () => {
 });
 
 describe('lead', () => {
-  test('brings a table in force and plays the election, with those that are named alone', () => {
+  test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
     expect(said.at(-1)).toBe('p1 leads at 1.p1 from slot 0 on, since a1 and a3 promised this ballot');
@@ -53,7 +55,7 @@ describe('lead', () => {
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });
 
-  test('makes the next leader finish what the one before began', () => {
+  test('makes the next leader adopt the previous leader’s unfinished proposal', () => {
     const begun = [
       'lead p1',
       'submit c1 value=x',
@@ -65,7 +67,7 @@ describe('lead', () => {
     expect(lastSaid(...begun, 'lead p2 with a1,a2').at(-1)).toBe('p2 proposes 2.p2 = x in slot 0, adopted from 1.p1');
   });
 
-  test('is refused where no quorum would follow, or nobody could lead', () => {
+  test('is refused without a quorum, for a node that is not a proposer, and if an acceptor hears a leader', () => {
     expect(failure(cluster, 'lead p1 with a1')).toBe(
       'p1 could not reach a quorum of acceptors, so it could not start phase 1',
     );
@@ -75,7 +77,7 @@ describe('lead', () => {
 });
 
 describe('a value', () => {
-  test('is submitted, decided, printed and acknowledged; people read the text that its bytes are', () => {
+  test('is submitted, decided, printed and acknowledged; its bytes are shown as text', () => {
     const said = lastSaid('start l1', 'lead p1', 'submit c1 value=grün ja', 'quietly deliver everything');
     expect(said).toContain('p1 counts a quorum for 1.p1 = grün ja in slot 0');
     expect(said).toContain('l1 prints grün ja');
@@ -83,7 +85,7 @@ describe('a value', () => {
     expect(lastSaid('lead p1', 'submit c1 value=grün', 'deliver c1->p1 submit grün')[0]).toMatch(/^p1 receives/);
   });
 
-  test('is submitted by clients of a broadcast alone, who propose nothing', () => {
+  test('is sent with "submit" only by clients of a broadcast, which cannot use "propose"', () => {
     expect(failure(cluster, 'propose c1 value=x')).toMatch(/; use "submit CLIENT value=VALUE"$/);
     expect(failure(cluster, 'submit p1 value=x')).toBe('p1 is not a client');
     expect(failure(cluster, 'submit c1 x')).toBe('expected "submit CLIENT value=VALUE"');
@@ -92,7 +94,7 @@ describe('a value', () => {
 });
 
 describe('a proposer that is started twice', () => {
-  test('is two processes of one number that hear the same, and each is moved by its own name', () => {
+  test('runs as two processes with the same id, which receive the same messages but have their own names', () => {
     const asked = ['start p1 again', "timer p1' roll", "deliver p1'->a1 roll"];
     expect(lastSaid(...asked, 'in-flight')).toEqual([
       "p1' -> a2, a3 acceptor-probe who is there?",
@@ -102,7 +104,7 @@ describe('a proposer that is started twice', () => {
     expect(failure(cluster, 'start p1 again', 'start p1 again', 'crash p1', "start p1''")).toBe("p1'' runs already");
   });
 
-  test('is judged as it comes, since neither waits for the end of the other, and can be stepped again', () => {
+  test('passes the checker while both processes run, and its trace can be replayed', () => {
     const { blocks, trace } = replayed([
       ...[cluster, 'start l1', 'start p1 again', "lead p1' with a1,a2", 'submit c1 value=x'],
       ...['quietly deliver everything', "crash p1'", 'lead p1', 'quietly deliver everything', 'verdict'],
@@ -112,13 +114,13 @@ describe('a proposer that is started twice', () => {
     expect(retrace(trace, createMachine)).toMatchObject({ skippedSteps: 0, difference: null });
   });
 
-  test('may be cut off alone', () => {
+  test('can have a link cut for only one of its processes', () => {
     const cut = ['start p1 again', "cut p1'->a1", 'timer p1 roll', "timer p1' roll"];
     expect(lastSaid(...cut, 'deliver all roll to=a1')).toContain("p1' -> a1 acceptor-probe who is there? is lost");
     expect(lastSaid(...cut, 'deliver all roll to=a1')).toContain('a1 receives acceptor-probe who is there? from p1');
   });
 
-  test('is none of a log, where its port is taken', () => {
+  test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(
       / cannot run twice, .*; only a proposer of an atomic broadcast can$/,
     );
@@ -130,8 +132,8 @@ describe('a proposer that is started twice', () => {
   });
 });
 
-describe('nodes that come late', () => {
-  test('are not there before they are started', () => {
+describe('nodes that start late', () => {
+  test('do not run before they are started', () => {
     expect(lastSaid('in-flight')).toEqual(['(nothing)']);
     expect(lastSaid('start l1')[0]).toBe('l1 starts with an empty disk');
     expect(replayed(['cluster acceptors=3 late=a3']).blocks[0]?.actualLines).toEqual([
@@ -139,7 +141,7 @@ describe('nodes that come late', () => {
     ]);
   });
 
-  test('of a log found it when they come', () => {
+  test('let a replicated log bootstrap once they have started', () => {
     const { blocks } = replayed(['cluster replicas=3 late=r2', 'start r2', 'quietly deliver everything']);
     expect(blocks[0]?.actualLines).toEqual([
       'r0 r1 c3 are up, but the cluster cannot form until all its members have started',
@@ -147,19 +149,19 @@ describe('nodes that come late', () => {
     expect(blocks.at(-1)?.actualLines).toContain('r0 knows configuration 0 from slot 0: r0, r1, r2');
   });
 
-  test('are nodes of the cluster', () => {
+  test('must be nodes of the cluster', () => {
     expect(failure('cluster broadcast late=a9')).toBe('unknown node "a9" in late=, expected c1, p1, a1, a2, a3, l1');
   });
 });
 
-test('by hand each start is told that its disk has the seat', () => {
+test('a wiped replica that is started by hand does not know that it has lost its original disk', () => {
   const said = (words: string) =>
     replayed([`cluster replicas=3${words}`, 'restart r0 wiped']).blocks.at(-1)?.actualLines;
   expect(said('')).toContain('r0 starts with an empty disk (it has lost its original disk)');
   expect(said(' by-hand')).toContain('r0 starts with an empty disk');
 });
 
-test('a message of a broadcast may be put into flight by hand, as far as a hand can write it', () => {
+test('inject sends messages of a broadcast, and refuses invalid ones', () => {
   const asked = 'inject p2->a1 p1a 3.p2 from slot 0 under configuration 1 of a1 a2#2';
   expect(lastSaid(asked)).toEqual(['p2 -> a1 prepare 3.p2 slots from 0 on']);
   const told = 'inject a1#4->l1 present configuration 0 of a1#4 a2 in force';
@@ -182,7 +184,7 @@ test.each([
 });
 
 describe('wait', () => {
-  test('lets the world move by itself, as far as somebody is there', () => {
+  test('lets virtual time pass, and the running nodes make progress if they have a quorum', () => {
     const said = lastSaid('start l1', 'submit c1 value=x', 'wait 2s');
     expect(said).toContain('p1 knows that configuration 0 of a1 a2 a3 is active');
     expect(said.filter((line) => line.startsWith('l1 prints'))).toEqual(['l1 prints x']);
@@ -192,10 +194,11 @@ describe('wait', () => {
     );
   });
 
-  test('takes seconds', () => expect(failure(cluster, 'wait long')).toBe('expected seconds, as in "wait 10s"'));
+  test('needs a number of seconds', () =>
+    expect(failure(cluster, 'wait long')).toBe('expected seconds, as in "wait 10s"'));
 });
 
-test('found brings a table in force, and nobody leads', () => {
+test('the command "found" activates a configuration without electing a leader', () => {
   expect(lastSaid('found p1 with a1,a2')).toEqual([
     'a1 knows that configuration 0 of a1 a2 is active',
     'a2 knows that configuration 0 of a1 a2 is active',
@@ -209,7 +212,7 @@ test('found brings a table in force, and nobody leads', () => {
   );
 });
 
-test('everything among some nodes leaves all else in flight', () => {
+test('"deliver everything among" leaves the messages to other nodes in flight', () => {
   const said = lastSaid('timer p1 roll', 'deliver everything among p1,a1', 'in-flight');
   expect(said).toEqual([
     'p1 -> a2, a3 acceptor-probe who is there?',

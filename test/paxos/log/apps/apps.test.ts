@@ -1,3 +1,4 @@
+/** The apps of a replicated log (kv, register, bank, chat): their results, their reads, and their saved state. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { appNames } from '../../../../src/paxos/app.js';
@@ -6,7 +7,7 @@ import { startApp } from '../../../../src/paxos/log/state-machine.js';
 import { operationLengthMax } from '../../../../src/paxos/command.js';
 import { parseWords, quoteWord, valueLengthMax } from '../../../../src/paxos/log/apps/words.js';
 
-/** One app's life: operations and what each answers. */
+/** For each app, a sequence of operations with their expected results. */
 const lives = {
   kv: [
     ['get A', '(none)'],
@@ -81,13 +82,13 @@ const lives = {
 } as const;
 
 describe.each(appNames)('%s', (name) => {
-  test('answers', () => {
+  test('returns the expected result for each operation', () => {
     const app = startApp(name, null);
     const answers = lives[name].map(([operation]) => [operation, app.execute(operation)]);
     expect(answers).toEqual(lives[name]);
   });
 
-  test('a read changes nothing and answers as if it stood in the log', () => {
+  test('a read changes no state, and read() returns the same result as execute()', () => {
     const app = startApp(name, null);
     for (const [operation] of lives[name]) {
       const before = app.save();
@@ -100,7 +101,7 @@ describe.each(appNames)('%s', (name) => {
     }
   });
 
-  test('saved at any place and loaded, it goes on as if nothing had been', () => {
+  test('continues with the same results after it is saved and loaded at any point', () => {
     const life = lives[name];
     for (let cut = 0; cut <= life.length; cut++) {
       const app = startApp(name, null);
@@ -141,27 +142,27 @@ describe.each(appNames)('%s', (name) => {
     );
   });
 
-  test('text that was never saved is refused', () => {
+  test('refuses to load a malformed saved state', () => {
     const app = startApp(name, null);
     expect(() => startApp(name, `${app.save()}9:cut`)).toThrow('saved');
   });
 });
 
-test('the same state is saved as the same text, whatever led to it', () => {
+test('equal states are saved as the same text, whichever operations led to them', () => {
   const [one, other] = [startApp('kv', null), startApp('kv', null)];
   for (const operation of ['put a 1', 'put b 2', 'delete a', 'put a 3']) one.execute(operation);
   for (const operation of ['put a 3', 'put b 2']) other.execute(operation);
   expect(other.save()).toBe(one.save());
 });
 
-/** What a store is: keys with values, and what each operation makes of one. Null for "does not do it". */
+/** Reference model of the store: the new value of a key after each operation, or null if the operation fails. */
 const meanings = {
   put: (_present: string | undefined, value: string, _next: string): string | null => value,
   append: (present: string | undefined, value: string): string | null => (present ?? '') + value,
   cas: (present: string | undefined, value: string, next: string): string | null => (present === value ? next : null),
 };
 
-test('a key-value store does as a table does', () => {
+test('the key-value store behaves like a Map', () => {
   const key = fc.constantFrom('a', 'b', 'a b', '"', '\\', '(none)', '');
   const value = fc.oneof(fc.string({ unit: 'grapheme-ascii' }), key);
   const operation = fc.record({ verb: fc.constantFrom('put', 'append', 'cas'), key, value, next: value });
@@ -180,7 +181,7 @@ test('a key-value store does as a table does', () => {
   );
 });
 
-test('whatever is asked of the bank, no money comes or goes, and no account is overdrawn', () => {
+test('no operations change the bank’s total balance or overdraw an account', () => {
   const account = fc.constantFrom('vault', 'ann', 'bob', 'eve');
   const amount = fc.constantFrom('1', '5', '1000', '999999999', '0', '-1', 'x');
   const operation = fc.oneof(
@@ -200,11 +201,11 @@ test('whatever is asked of the bank, no money comes or goes, and no account is o
   );
 });
 
-test('a bank that was saved with other money than all is not loaded', () => {
+test('the bank refuses to load a state with the wrong total balance', () => {
   expect(() => bank.load('5:vault1:5')).toThrow('a saved bank holds 5 where 1000000000 was expected');
 });
 
-test('words come back as they were typed', () => {
+test('words survive a round trip through quoteWord() and parseWords()', () => {
   const word = fc.option(fc.string({ unit: fc.constantFrom('x', ' ', '"', '\\', '(', 'é', '😀') }));
   fc.assert(
     fc.property(fc.array(word), (words) => {
@@ -213,7 +214,7 @@ test('words come back as they were typed', () => {
   );
 });
 
-test('no value outgrows an answer', () => {
+test('the length of a value is limited, so that it always fits in an answer', () => {
   const app = startApp('kv', null);
   const half = '"'.repeat(valueLengthMax / 2);
   expect(app.execute(`put a ${quoteWord(half)}`)).toBe('ok');
@@ -222,7 +223,7 @@ test('no value outgrows an answer', () => {
   expect(app.execute('get a').length).toBe(2 * valueLengthMax + 2);
 });
 
-test('a put is the same however it is read: with a space at its end it is taken apart word by word', () => {
+test('a put has the same effect on the fast path and on the general path, which a trailing space forces', () => {
   const letters = fc.constantFrom('a', '(', '"', ' ', '\\', '\u0001', '\u007f', 'é', '(none)');
   const texts = fc.array(letters, { maxLength: 7 }).map((parts) => `put ${parts.join('')}`);
   fc.assert(
