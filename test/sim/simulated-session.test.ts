@@ -29,7 +29,7 @@ async function presetNamed(name: string): Promise<Preset> {
   return loaded.preset;
 }
 
-/** A clock that stands where the test puts it. */
+/** A fake wall clock that only the test advances. */
 function createHandClock() {
   let nowMs = 0;
   let alarms: { readonly atMs: number; readonly call: () => void }[] = [];
@@ -42,7 +42,7 @@ function createHandClock() {
         alarms = alarms.filter((each) => each !== alarm);
       };
     },
-    /** Whoever is due is called, in order. */
+    /** Advances the time, and calls the due callbacks in order. */
     pass(ms: number) {
       const untilMs = nowMs + ms;
       for (;;) {
@@ -57,7 +57,7 @@ function createHandClock() {
     get waits() {
       return alarms.length;
     },
-    /** The program stood still: time goes on, and nobody was called. */
+    /** Advances the time without calling any callback, as if the process had been suspended. */
     skip(ms: number) {
       nowMs += ms;
     },
@@ -94,7 +94,7 @@ describe('time', () => {
     expect(lines(records.slice(0, known.length))).toEqual(lines(known));
   });
 
-  test('goes as fast as the wall clock, and hops are as slow as the pace says', () => {
+  test('follows the wall clock, and the pace sets the delay of messages', () => {
     const { clock, records } = open(run2, 'slow');
     // The first messages are tokens of the election, which take a quarter of the time.
     clock.pass(200);
@@ -107,7 +107,7 @@ describe('time', () => {
     expect(records.at(-1)?.atMs).toBeLessThanOrEqual(240);
   });
 
-  test('how the wall clock is cut into slices changes nothing', () => {
+  test('the trace is the same whether the wall clock advances at once or in slices', () => {
     const [whole, sliced] = [open(run2, 'fast'), open(run2, 'fast')];
     whole.clock.pass(4_000);
     for (let ms = 0; ms < 4_000; ms += 10) sliced.clock.pass(10);
@@ -115,7 +115,7 @@ describe('time', () => {
     expect(lines(sliced.records)).toEqual(lines(whole.records));
   });
 
-  test('stands still when it is stopped, goes on one step at a time, and runs on from there', () => {
+  test('does not advance while stopped, advances by single steps, and then resumes', () => {
     const { clock, session, records } = open(run2, 'normal');
     clock.pass(1_000);
     session.clock.stop();
@@ -132,14 +132,14 @@ describe('time', () => {
     expect(records.at(-1)?.atMs).toBeLessThanOrEqual(stoppedAtMs + 500);
   });
 
-  test('a step ends where counters tick and nothing is left to be recorded', async () => {
+  test('step() returns false once all nodes are killed, even at trace level counters', async () => {
     const { session } = open({ ...(await presetNamed('replicas')), trace: 'counters' }, 'full', false);
     for (const node of [0, 1, 2, 3, 4]) await session.request({ type: 'kill', node: nodeId(node) });
     while (session.clock.step());
     expect(session.clock.step()).toBe(false);
   });
 
-  test('stepping alone tells the same story as running', () => {
+  test('single steps produce the same trace as running', () => {
     const [run, stepped] = [open(run2), open(run2, 'full', false)];
     run.clock.pass(1_000);
     while (stepped.records.length < run.records.length && stepped.session.clock.step());
@@ -147,8 +147,8 @@ describe('time', () => {
   });
 });
 
-describe('time that is bent', () => {
-  test('a computer that slept is not caught up with', () => {
+describe('clock jumps and changes of pace', () => {
+  test('the simulation does not catch up after the computer has slept', () => {
     const { clock, records } = open(run2, 'slow');
     clock.pass(1_000);
     clock.skip(3_600_000);
@@ -156,7 +156,7 @@ describe('time that is bent', () => {
     expect(records.at(-1)?.atMs).toBeLessThan(3_000);
   });
 
-  test('a change of pace changes how fast it goes, and nothing that happens', async () => {
+  test('a change of pace changes the speed, but not the trace', async () => {
     const [plain, hasty] = [open(run2, 'slow'), open(run2, 'slow')];
     plain.clock.pass(40_450);
     hasty.clock.pass(450);
@@ -171,7 +171,7 @@ describe('time that is bent', () => {
     expect(lines(hasty.records)).toEqual(lines(plain.records));
   });
 
-  test("the preset's clock keeps to the pace", () => {
+  test("the times of the preset's events scale with the pace", () => {
     const planned: Preset = { ...run2, events: [{ atMs: 100, action: { type: 'kill', node: a3 } }] };
     for (const [pace, stretch] of [
       ['full', 1],
@@ -198,7 +198,7 @@ describe('requests', () => {
     { type: 'restart', node: nodeId(5), wipe: true },
   ];
 
-  test('the same ones at the same events give the same trace, running or stopped', async () => {
+  test('the same requests at the same events give the same trace, running or stopped', async () => {
     for (const isRunning of [true, false]) {
       const runs = [open(run2, 'full', isRunning), open(run2, 'full', isRunning)];
       for (const { clock, session } of runs) {
@@ -215,7 +215,7 @@ describe('requests', () => {
     }
   });
 
-  test('while time stands still they happen after the event that was last', async () => {
+  test('a request on a stopped clock takes effect at the time of the last event', async () => {
     const { session, records } = open(run2, 'full', false);
     while (records.length < 200) session.clock.step();
     const before = records.length;
@@ -225,7 +225,7 @@ describe('requests', () => {
     expect(records.at(-1)?.atMs).toBe(atMs);
   });
 
-  test('a paused node that is to stop goes on first', async () => {
+  test('a paused node is resumed before it is stopped', async () => {
     const { session, records } = open(run2, 'full', false);
     await session.request({ type: 'pause', node: a3 });
     const before = records.length;
@@ -263,7 +263,7 @@ describe('requests', () => {
     expect(records.length).toBe(told);
   });
 
-  test('rules of any links are taken', async () => {
+  test('a request with fault rules is accepted and recorded', async () => {
     const { session, records } = open(run2, 'full', false);
     const rules = [{ ...noFault, from: a3, lossRatio: 1 }];
     expect(await session.request({ type: 'faults', rules, groups: [] })).toEqual({ ok: true });
@@ -271,7 +271,7 @@ describe('requests', () => {
   });
 });
 
-test('the end is recorded, nothing follows it, and whoever comes late hears everything', async () => {
+test('close() records the end, nothing follows it, and a late subscriber receives all records', async () => {
   const { clock, session, records } = open(run2);
   clock.pass(100);
   await session.close();
@@ -285,8 +285,8 @@ test('the end is recorded, nothing follows it, and whoever comes late hears ever
   expect(late).toEqual(records);
 });
 
-describe('another way from a past moment', () => {
-  /** Everything from the first record on, as a new subscriber gets it. */
+describe('a branch from a past event', () => {
+  /** Returns all records from the first one on, as a new subscriber receives them. */
   const recordsOf = ({ session }: ReturnType<typeof open>): readonly string[] => {
     const records: TraceRecord[] = [];
     session.subscribe((batch) => records.push(...batch))();
@@ -294,30 +294,33 @@ describe('another way from a past moment', () => {
   };
   const kill: SessionRequest = { type: 'kill', node: a3 };
 
-  test.each(['run2', 'replicas', 'multicast'])('has the same past, whatever was done meanwhile: %s', async (name) => {
-    const run = open(await presetNamed(name), 'fast');
-    run.clock.pass(900);
-    await run.session.request({ type: 'pace', pace: 'full' });
-    run.clock.pass(60);
-    await run.session.request({ type: 'loss', node: null, lossRatio: 0.2 });
-    run.clock.pass(40);
-    run.session.clock.stop();
-    await run.session.request({ type: 'kill', node: nodeId(0) });
-    run.session.clock.run();
-    run.clock.pass(500);
-    const whole = recordsOf(run);
-    for (const share of [1, 0.9, 0.6, 0.3, 0]) {
-      const wanted = Math.max(1, Math.floor(whole.length * share));
-      run.session.clock.branchAt(wanted);
-      const past = recordsOf(run);
-      expect(past.length).toBeGreaterThanOrEqual(wanted);
-      expect(past).toEqual(whole.slice(0, past.length));
-      expect(run.session.clock.switchBranch()).toBe(true);
-      expect(recordsOf(run)).toEqual(whole);
-    }
-  });
+  test.each(['run2', 'replicas', 'multicast'])(
+    'has the same past, despite changes of pace and faults: %s',
+    async (name) => {
+      const run = open(await presetNamed(name), 'fast');
+      run.clock.pass(900);
+      await run.session.request({ type: 'pace', pace: 'full' });
+      run.clock.pass(60);
+      await run.session.request({ type: 'loss', node: null, lossRatio: 0.2 });
+      run.clock.pass(40);
+      run.session.clock.stop();
+      await run.session.request({ type: 'kill', node: nodeId(0) });
+      run.session.clock.run();
+      run.clock.pass(500);
+      const whole = recordsOf(run);
+      for (const share of [1, 0.9, 0.6, 0.3, 0]) {
+        const wanted = Math.max(1, Math.floor(whole.length * share));
+        run.session.clock.branchAt(wanted);
+        const past = recordsOf(run);
+        expect(past.length).toBeGreaterThanOrEqual(wanted);
+        expect(past).toEqual(whole.slice(0, past.length));
+        expect(run.session.clock.switchBranch()).toBe(true);
+        expect(recordsOf(run)).toEqual(whole);
+      }
+    },
+  );
 
-  test('goes on as before where nothing else is done, and differently where something is', async () => {
+  test('repeats the original run without new requests, and diverges after a kill', async () => {
     const run = open(run2, 'fast');
     run.clock.pass(4_000);
     const whole = recordsOf(run);
@@ -333,7 +336,7 @@ describe('another way from a past moment', () => {
     expect(recordsOf(run).slice(0, whole.length)).not.toEqual(whole);
   });
 
-  test('does not do what was done later, though it was asked for before its time', async () => {
+  test('does not repeat a request that took effect after the branch point', async () => {
     const run = open(run2, 'slow');
     run.clock.pass(1_200);
     run.clock.skip(300); // Many events are due before the moment of the request.

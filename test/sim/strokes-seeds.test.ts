@@ -22,10 +22,10 @@ import {
 import { presetChanged, presetNamed } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** So many times as many of each kind of cluster. */
+/** Multiplies the number of seeds for each kind of cluster. */
 const times = isLong ? 250 : 1;
 const repeatEvery = 20;
-/** Within so many a broken rule must show. */
+/** A bug must be found within this number of seeds. */
 const killSeedsMax = 1_000;
 
 const logOf = (members: number, joiners = 0): Preset => {
@@ -75,7 +75,7 @@ test.each<readonly [string, Preset, Walks]>([
       [fiveAcceptors, 30],
     ],
   ],
-])('%s: all hold, come to rest, and show all that can meet', (_name, preset, walks) => {
+])('%s: all walks are safe, end idle, and together cover all message combinations', (_name, preset, walks) => {
   const { failures, sightings } = walkAll(walks);
   const told = failures.map(({ seed, trial, otherHash }) => {
     return { seed, violations: trial.verdict.violations, outcome: trial.outcome, strokes: trial.strokes, otherHash };
@@ -84,7 +84,7 @@ test.each<readonly [string, Preset, Walks]>([
   expect(expectedCombinationsOf(preset).filter((name) => sightings[name] === undefined)).toEqual([]);
 });
 
-/** `shownBy`: the first seed that shows it. */
+/** `shownBy` is the first seed that exposes the bug. */
 const caught: readonly (readonly [LogBugName | BroadcastBugName, Preset, shownBy: number])[] = [
   ['claims-above-its-ballot', logOf(5), 88],
   ['leads-after-snapshot', logOf(5), 101],
@@ -103,7 +103,7 @@ const caught: readonly (readonly [LogBugName | BroadcastBugName, Preset, shownBy
   ['counts-votes-without-digest', broadcast, 36],
 ];
 
-test('whatever random faults hardly ever show is here', () => {
+test('the list has every bug that random faults rarely or never expose', () => {
   const names: ReadonlySet<BugName> = new Set(caught.map(([name]) => name));
   expect([...shownByHandAlone, ...hardlyShown].filter((name) => !names.has(name))).toEqual([]);
 });
@@ -112,7 +112,10 @@ const trialOf = (preset: Preset, seed: number, machine: MachineFactory): SeedRes
   runQuickWalk({ preset, seed, createMachine: machine }).seedResult;
 const isWrong = ({ verdict, outcome }: SeedResult): boolean => verdict.state !== 'holds' || outcome.state === 'failed';
 
-/** The first walk that shows it, whose seed the sound core passes. The quick run searches from `shownBy` on. */
+/**
+ * Returns the first walk that exposes the bug, and asserts that the correct code passes the same seed. The quick run
+ * starts its search at `shownBy`.
+ */
 function catches(preset: Preset, broken: MachineFactory, shownBy: number): SeedResult {
   let seed = isLong ? 1 : shownBy;
   const last = seed + killSeedsMax - 1;
@@ -123,7 +126,7 @@ function catches(preset: Preset, broken: MachineFactory, shownBy: number): SeedR
   return trial;
 }
 
-test.each(caught)('%s is caught within a thousand seeds, and told stroke by stroke', (quirk, preset, shownBy) => {
+test.each(caught)('%s is found within a thousand seeds, with a list of the steps', (quirk, preset, shownBy) => {
   expect(catches(preset, withQuirk(quirk), shownBy).strokes?.length).toBeGreaterThan(0);
 });
 
@@ -131,6 +134,6 @@ test.each<readonly [string, MachineFactory, Preset, shownBy: number]>([
   ['members that are counted on before they hold the log', answersChangesAtOnce, logOf(3, 2), 2],
   ['checkpoints that leave out what a replica said that it holds', checkpointsOmitKnown, logOf(3), 65],
   ['acceptors that come late and never get a seat', leavesLateAcceptorsOut, fiveAcceptors, 19],
-])('%s are found out within a thousand seeds', (_what, broken, preset, shownBy) => {
+])('%s are detected within a thousand seeds', (_what, broken, preset, shownBy) => {
   catches(preset, broken, shownBy);
 });

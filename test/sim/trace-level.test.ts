@@ -30,7 +30,7 @@ async function run(trace: TraceLevel): Promise<readonly TraceRecord[]> {
 
 const joined = (facts: readonly ProtocolEvent[]): string => JSON.stringify(facts);
 
-test('at `decisions` every fact of the same run is told, in its order without a gap; else only counts', async () => {
+test('`decisions` records all protocol events in order without gaps, and counts', async () => {
   const [steps, decisions] = [await run('steps'), await run('decisions')];
   expect(new Set(decisions.map(({ kind }) => kind))).toEqual(new Set(['facts', 'counts']));
   for (const node of new Set(steps.map((record) => record.node))) {
@@ -49,13 +49,13 @@ test('at `decisions` every fact of the same run is told, in its order without a 
   }
 });
 
-test('at `counters` counts are all that is told', async () => {
+test('`counters` records only counts', async () => {
   const records = await run('counters');
   expect(new Set(records.map(({ kind }) => kind))).toEqual(new Set(['counts']));
   expect(records.some((record) => record.kind === 'counts' && record.answered > 0 && record.syncs === 0)).toBe(true);
 });
 
-describe.each(['decisions', 'counters'] as const)('at `%s` a right run keeps what is expected of it', (trace) => {
+describe.each(['decisions', 'counters'] as const)('at `%s` a correct run meets its expectation', (trace) => {
   test.each(['replicas', 'multicast'])('%s, as written and under a random schedule', async (name) => {
     const loaded = await loadPreset(name, { presetsFolder, overrides: [] });
     if (!loaded.ok) throw new Error(loaded.reason);

@@ -53,7 +53,7 @@ const fatesAt = (
   );
 
 describe('a partition', () => {
-  test('stops the decree as long as no side has a proposer and a quorum, and not after healing', () => {
+  test('blocks the decision while no side has a proposer and a quorum, until it is healed', () => {
     const { world, records, isDecided } = start();
     world.act({
       type: 'partition',
@@ -70,7 +70,7 @@ describe('a partition', () => {
     expect(verdictOf(records).state).toBe('holds');
   });
 
-  test('and a cut keep apart those between whom nothing passes, and nobody else', () => {
+  test('and a cut block only the links that they name', () => {
     const { world, records } = start();
     world.act({ type: 'cut', from: at(0), to: at(1), isCut: true });
     world.act({ type: 'partition', groups: [[at(0)], [at(2)]] });
@@ -84,10 +84,10 @@ describe('a partition', () => {
   });
 });
 
-describe('messages that are held', () => {
+describe('held messages', () => {
   const holdPrepares: FaultRule = { ...noFault, types: ['prepare'], isHeld: true };
 
-  test('wait for a hand, which delivers, drops and duplicates them', () => {
+  test('wait until release() delivers, drops or duplicates them', () => {
     const { world, records, isDecided } = start();
     world.setFaults([holdPrepares], []);
     const view = createMessagesView(10_000);
@@ -106,14 +106,14 @@ describe('messages that are held', () => {
     expect(world.release(one.node, one.key, 'deliver')).toBe(true);
     expect(world.release(one.node, one.key, 'drop')).toBe(true);
     expect(world.release(one.node, one.key, 'deliver')).toBe(false);
-    // A delivery is told when its answer is durable.
+    // A delivery is recorded only after the receiver has synced its write.
     expect(world.runUntil(() => held().length === before - 1, anyTime)).toBe(true);
     expect(world.release(two.node, two.key, 'deliver')).toBe(true);
     expect(world.runUntil(isDecided, anyTime)).toBe(true);
     expect(verdictOf(records)).toMatchObject({ state: 'holds', stuck: null });
   });
 
-  test('stay when nothing is held any more, and end with their process', () => {
+  test('stay held after the hold rule is removed, and are lost when the receiver restarts', () => {
     const { world, records } = start();
     world.setFaults([{ ...holdPrepares, to: at(1) }], []);
     world.runUntil(() => fatesAt(records, 1, 'held').length > 0, anyTime);
@@ -127,8 +127,8 @@ describe('messages that are held', () => {
   });
 });
 
-describe('a disk that lies', () => {
-  test('does no harm by itself, in any of twenty runs', () => {
+describe('a lying disk, which confirms writes that a crash loses', () => {
+  test('violates nothing without a crash, in any of twenty runs', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { world, records, isDecided } = start(seed);
       for (const node of [1, 2, 3]) world.act({ type: 'disk-lies', node: at(node), lies: true });
@@ -137,7 +137,7 @@ describe('a disk that lies', () => {
     }
   });
 
-  test('and a kill break a promise, unless it was honest again before', () => {
+  test('breaks a promise at a restart, unless it was made honest before', () => {
     for (const isHonestAgain of [false, true]) {
       const { world, records, isDecided } = start();
       world.act({ type: 'disk-lies', node: at(1), lies: true });
@@ -150,7 +150,7 @@ describe('a disk that lies', () => {
     }
   });
 
-  test('is told by the node table, and stays so over a restart', () => {
+  test('is shown in the node table, even after a restart', () => {
     const { world, records } = start();
     const view = createClusterView();
     world.act({ type: 'disk-lies', node: at(1), lies: true });
@@ -164,7 +164,7 @@ describe('a disk that lies', () => {
   });
 });
 
-test('a torn write is not there after the restart, and Paxos does not miss it', () => {
+test('a torn write is discarded at the restart, and the run still decides safely', () => {
   const { world, records, isDecided } = start();
   world.act({ type: 'plan-crash', node: at(2), crash: { point: 'torn-persist', on: 'prepare', nth: 1 } });
   const isGone = (): boolean =>

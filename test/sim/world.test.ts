@@ -38,7 +38,7 @@ const anyTime = { atMs: 100_000, events: 100_000 };
 const untilDecided = ({ world, records }: Running): boolean =>
   world.runUntil(() => waiting.every((node) => decidedAt(records, node)), anyTime);
 
-/** One number for the whole trace, whatever its length. */
+/** Runs the seed, and returns a hash of the whole trace. */
 function traceHash(preset: Preset, seed: number): number {
   let hash = 0;
   const fold = (record: TraceRecord): void => {
@@ -49,7 +49,7 @@ function traceHash(preset: Preset, seed: number): number {
 }
 
 describe('determinism', () => {
-  test('the same seed gives the same trace, whatever seed the preset has; another seed another one', () => {
+  test('the trace depends on the seed of the run, and not on the seed in the preset', () => {
     const hashes = [1, 2, 3, 4, 5].map((seed) => traceHash(run3, seed));
     expect([1, 2, 3, 4, 5].map((seed) => traceHash({ ...run3, seed: run3.seed + 1 }, seed))).toEqual(hashes);
     expect(new Set(hashes).size).toBe(5);
@@ -62,7 +62,7 @@ describe('the world', () => {
     expect(untilDecided(running)).toBe(true);
   });
 
-  test('a trace begins with its run, and each node counts its records from 0 without a gap', () => {
+  test('a trace begins with the run record, and each node numbers its records from 0 without gaps', () => {
     const running = start(run3);
     untilDecided(running);
     expect(running.records[0]?.kind).toBe('run');
@@ -76,7 +76,7 @@ describe('the world', () => {
 });
 
 describe('processes and disks', () => {
-  test('a promise leaves only after it is durable', () => {
+  test('a promise is sent only after it is durable', () => {
     const { world, records } = start(run3);
     world.runUntil(() => received(records, proposer, 'promise').length > 0, anyTime);
     const [promise] = received(records, proposer, 'promise');
@@ -85,7 +85,7 @@ describe('processes and disks', () => {
     expect(synced?.atMs).toBeLessThan(promise?.atMs ?? 0);
   });
 
-  test('a killed node hears nothing; it comes back with what its disk held, in its seat', () => {
+  test('a killed node takes no steps, and restarts as a voter with its persisted state', () => {
     const { world, records } = start(run3);
     world.runUntil(() => received(records, acceptor, 'accept').length > 0, anyTime);
     world.act({ type: 'kill', node: acceptor });
@@ -101,23 +101,20 @@ describe('processes and disks', () => {
   test.each<[string, Preset, NodeAction]>([
     ['a wiped disk', run3, { type: 'restart', node: acceptor, wipe: true }],
     ['memory storage', { ...run3, storage: 'memory' }, { type: 'restart', node: acceptor, wipe: false }],
-  ])(
-    'after a restart with %s a node has forgotten all, has another disk, and does not vote',
-    (_name, preset, action) => {
-      const running = start(preset);
-      const { world, records } = running;
-      world.runUntil(() => received(records, acceptor, 'prepare').length > 0, anyTime);
-      world.act(action);
-      const boots = stepsOf(records, acceptor).filter(({ input }) => input.type === 'boot');
-      expect(boots[1]?.input).toMatchObject({ canVote: false, recovered: [] });
-      expect(untilDecided(running)).toBe(true);
-      const own = stepsOf(records, acceptor).filter(({ incarnation }) => incarnation === 2);
-      const sent = own.flatMap(({ effects }) => effects.flatMap((effect) => (effect.type === 'send' ? [effect] : [])));
-      expect(sent.filter(({ message }) => message.type === 'promise' || message.type === 'accepted')).toEqual([]);
-    },
-  );
+  ])('after a restart with %s a node has no state and does not vote', (_name, preset, action) => {
+    const running = start(preset);
+    const { world, records } = running;
+    world.runUntil(() => received(records, acceptor, 'prepare').length > 0, anyTime);
+    world.act(action);
+    const boots = stepsOf(records, acceptor).filter(({ input }) => input.type === 'boot');
+    expect(boots[1]?.input).toMatchObject({ canVote: false, recovered: [] });
+    expect(untilDecided(running)).toBe(true);
+    const own = stepsOf(records, acceptor).filter(({ incarnation }) => incarnation === 2);
+    const sent = own.flatMap(({ effects }) => effects.flatMap((effect) => (effect.type === 'send' ? [effect] : [])));
+    expect(sent.filter(({ message }) => message.type === 'promise' || message.type === 'accepted')).toEqual([]);
+  });
 
-  test('what was sent to the disk that was there before is refused', () => {
+  test('a wiped node refuses messages that were addressed to its old disk', () => {
     const slow: Preset = { ...run3, rules: [{ ...noFault, to: acceptor, delayMinMs: 200, delayMaxMs: 300 }] };
     const { world, records } = start(slow);
     world.runUntil(() => false, { atMs: 50, events: 100_000 });
@@ -127,7 +124,7 @@ describe('processes and disks', () => {
     expect(refused[0]).toMatchObject({ reason: 'not for this disk' });
   });
 
-  test('a paused node does nothing; resumed, it first reads its socket and then judges its timers', () => {
+  test('a paused node takes no steps, and on resume handles queued messages before its timers', () => {
     const { world, records } = start(run3);
     world.act({ type: 'pause', node: proposer });
     const before = stepsOf(records, proposer).length;
@@ -143,9 +140,9 @@ describe('processes and disks', () => {
   });
 });
 
-describe('what is planned and what is asked for', () => {
+describe('planned events and user requests', () => {
   test.each(['before-persist', 'after-persist', 'before-send'] as const)(
-    'a planned crash %s ends the process there',
+    'a planned crash %s ends the process at that point',
     (point) => {
       const on = point === 'before-send' ? 'promise' : 'prepare';
       const crashes = [{ node: acceptor, point, on, nth: 1 }] as const;
@@ -180,7 +177,7 @@ describe('what is planned and what is asked for', () => {
     });
   });
 
-  test('with a majority of acceptors gone nothing is decided, and the world ends at its limit', () => {
+  test('with a majority of acceptors killed nothing is decided, and the run ends at its limit', () => {
     const running = start(run3);
     for (const node of [acceptor, secondAcceptor]) running.world.act({ type: 'kill', node });
     const limits = { atMs: 5_000, events: 100_000 };
@@ -188,7 +185,7 @@ describe('what is planned and what is asked for', () => {
     expect(running.world.nowMs()).toBeLessThanOrEqual(5_000);
   });
 
-  test('a value proposed by key and a further decree are decided too', () => {
+  test('a value that the user proposes in a new decree is decided', () => {
     const idle: Preset = { ...run3, clients: run3.clients.map((client) => ({ ...client, value: null })) };
     const running = start(idle);
     const { world, records } = running;

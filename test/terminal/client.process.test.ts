@@ -45,7 +45,7 @@ function openClient(...words: string[]): Terminal {
   return terminal;
 }
 
-test('what is typed is answered above the line; tab completes a key that was seen; ctrl-d ends', async () => {
+test('the client prints each answer, completes a known key on tab, and exits on ctrl-d', async () => {
   startReplicas('kv');
   const terminal = openClient('--app', 'kv');
   await terminal.until(/^kv>/m);
@@ -65,7 +65,7 @@ test('what is typed is answered above the line; tab completes a key that was see
   expect(await terminal.exited).toBe(0);
 });
 
-test('what one says in the chat, others see, while they type', async () => {
+test('a chat message appears at other clients without disturbing what they are typing', async () => {
   startReplicas('chat');
   const [ann, bob] = [openClient('--name', 'Ann'), openClient('--name', 'Bob')];
   await ann.until(/^Ann>/m);
@@ -83,7 +83,7 @@ test('what one says in the chat, others see, while they type', async () => {
   }
 });
 
-test('without replicas it says that it waits, and leaves at ctrl-c', async () => {
+test('without replicas the client reports its retries, and exits on ctrl-c', async () => {
   const terminal = openClient('--app', 'kv');
   await terminal.until(/^kv>/m);
   terminal.press('put a 1\r');

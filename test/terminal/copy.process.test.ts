@@ -5,10 +5,10 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openProgram } from './terminal.js';
 
-test('c hands the page to the tmux around the dashboard', async () => {
+test('c copies the page to the tmux buffer when the dashboard runs inside tmux', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-copy-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  // As one of the releases that know no -w.
+  // The fake behaves like an old tmux release, which rejects the option -w.
   writeFileSync(path.join(folder, 'tmux'), `#!/bin/sh\n[ "$*" = "load-buffer -" ] && cat > ${folder}/buffer\n`);
   chmodSync(path.join(folder, 'tmux'), 0o755);
   const env = { TMUX: `${folder}/socket,1,0`, PATH: `${folder}:${process.env.PATH}` };

@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const file = path.join(folder, 'run3.ndjson');
 
-test('5 draws a run while it goes on; a row leads to its event, to why, and back', async () => {
+test('5 draws a live run, and keys lead from a row to its event, its explanation and back', async () => {
   const terminal = openProgram(['run3', '--sim', '--seed', '1', '--pace', 'full'], { columns: 80, rows: 24 });
   onTestFinished(() => terminal.close());
   await terminal.until(/\? help/);
@@ -38,7 +38,7 @@ test('5 draws a run while it goes on; a row leads to its event, to why, and back
   expectRestored(terminal);
 });
 
-test('a recording is drawn as export prints it', async () => {
+test('the diagram of a recording matches the output of export', async () => {
   expect((await run('sim', 'run3', '--seed', '1', '--record', file)).code).toBe(0);
   const { stdout } = await run('export', file, '--as', 'text', '--width', '120', '--no-ascii');
   const terminal = openProgram(['replay', file], { columns: 120, rows: 60 });

@@ -20,7 +20,7 @@ afterEach(async () => {
   open = null;
 });
 
-describe('the terminal is as it was', () => {
+describe('the terminal is restored', () => {
   test('with the same modes after a run as before', async () => {
     const script =
       'before=$(stty -g); PAXOS_TUI run --pace full; echo code $?; [ "$(stty -g)" = "$before" ] && echo as before';
@@ -51,13 +51,13 @@ describe('the terminal is as it was', () => {
     expectRestored(terminal);
   });
 
-  test('while it is suspended, and fg gives back keys, pastes and screen', async () => {
+  test('during a suspend, and fg brings back keys, bracketed paste and the screen', async () => {
     const script =
       'set -m; PAXOS_TUI run2 --sim; before=$(stty -a | grep -c " icanon"); echo stopped $before; fg; echo code $?';
     const terminal = kept(openInShell(script, size));
     await terminal.until(/run2 .*safe|safe .*run2/s);
     terminal.press('\u001a');
-    // The shell's word may be gone from the screen at once, since the program comes back.
+    // The shell's output may vanish from the screen at once, because fg resumes the program.
     await terminal.until(/^/, () => terminal.written().includes('stopped 1'));
     await terminal.until(/run2 .*safe|safe .*run2/s, () => terminal.emulator.modes.bracketedPasteMode);
     terminal.press('?');
@@ -69,7 +69,7 @@ describe('the terminal is as it was', () => {
     expectRestored(terminal);
   });
 
-  test('after SIGKILL on the home, before any run', async () => {
+  test('after SIGKILL on the home screen, before any run', async () => {
     const script = `
       before=$(stty -g)
       sh -c 'echo pid=$$; exec PAXOS_TUI'
@@ -78,13 +78,13 @@ describe('the terminal is as it was', () => {
     const terminal = kept(openInShell(script, size));
     await terminal.until(/\d+ clusters/);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');
-    // Where it was not raw yet, the shell is quicker than the guard, and says so on the screen that goes.
+    // If raw mode was not on yet, the shell is faster than the guard process and prints on the alternate screen.
     const isMainScreen = (): boolean => terminal.emulator.buffer.active.type === 'normal';
     await terminal.until(/^/, () => terminal.written().includes('given back') && isMainScreen());
     expectRestored(terminal);
   });
 
-  test('after SIGKILL, thanks to the guard, and no worker is left', async () => {
+  test('by the guard process after SIGKILL, and no worker is left running', async () => {
     const script = `
       before=$(stty -g)
       sh -c 'echo pid=$$; exec PAXOS_TUI run'
@@ -109,11 +109,11 @@ describe('the terminal is as it was', () => {
 test.each([
   ['the dashboard', 'run2 --sim', /safe/],
   ['a client', 'client --config config.txt', /asking replica 2/],
-] as const)('a window that is closed ends %s with 129, without a crash', async (_, words, isThere) => {
+] as const)('closing the window ends %s with code 129, without a crash', async (_, words, isThere) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
   writeFileSync(path.join(folder, 'config.txt'), 'localhost 1\nlocalhost 2\nlocalhost 3\n');
-  // The shell outlives its terminal, to tell.
+  // The shell ignores SIGHUP, so that it can still write the exit code.
   const script = `trap '' HUP; cd ${folder}; sh -c 'echo $$ > pid; exec PAXOS_TUI ${words} 2> said'; echo $? > code`;
   const terminal = openInShell(script, size);
   await terminal.until(isThere);
@@ -126,21 +126,21 @@ test.each([
 });
 
 describe('without colours', () => {
-  test('NO_COLOR is honoured: nothing is coloured, everything is said', async () => {
+  test('with NO_COLOR the screen shows its text without colour codes', async () => {
     const terminal = kept(openProgram(['run', '--pace', 'full'], size, { NO_COLOR: '1' }));
     await terminal.until(/decided 210, known to 2 of 2/);
     expect(terminal.written()).not.toMatch(/\u001b\[(?:3|4|9|10)[0-8][;m]/);
-    expect(terminal.written()).toMatch(/\u001b\[1m/); // Bold is no colour.
+    expect(terminal.written()).toMatch(/\u001b\[1m/); // Bold is not a colour.
   });
 
-  test('and with colours otherwise', async () => {
+  test('without NO_COLOR the screen has colour codes', async () => {
     const terminal = kept(openProgram(['run'], size));
     await terminal.until(/4\/4 up/);
     expect(terminal.written()).toMatch(/\u001b\[38;5;\d+m/);
   });
 });
 
-test('ASCII borders draw with nothing else', async () => {
+test('with --ascii the screen has only ASCII characters', async () => {
   const terminal = kept(openProgram(['run', '--ascii', '--pace', 'full'], size));
   await terminal.until(/decided 210, known to 2 of 2/);
   expect(terminal.screen().join('\n')).not.toMatch(/[^\n\x20-\x7e]/);

@@ -8,7 +8,7 @@ import { expectRestored, openProgram } from './terminal.js';
 
 let terminal: Terminal;
 
-/** Waits for the prompt: keys of one chunk could meet a screen that is still on its way. */
+/** Types a command. Waits for the prompt first, since keys in one chunk could arrive before the screen has changed. */
 async function command(text: string): Promise<void> {
   terminal.press(':');
   await terminal.until(/^ : /m);
@@ -36,7 +36,7 @@ describe('run3 at 80 x 24', () => {
   });
 
   test('promises are held: the next decree stays open, and the messages wait in a list', async () => {
-    // With the arrow that the screen shows, which stands in regular expressions of the built program.
+    // Uses the arrow that the screen shows, to check that the bundle's regular expressions still match it.
     await command('hold promise acceptors → p0');
     await terminal.until(/promise messages from \S+ to p0 are held/);
     terminal.press('\u001b');
@@ -48,7 +48,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
 
-  test('one is delivered by hand, which is no quorum', async () => {
+  test('delivering one held promise does not make a quorum', async () => {
     terminal.press('\r');
     await terminal.until(/^ Delivered: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
@@ -60,7 +60,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/All network faults have ended\./);
     await command('release all');
     await terminal.until(/decree 1 [\s\S]*decided \d+, known to (\d) of \1/);
-    // Some may have been held after the list was sent; their resends pass.
+    // Messages may have been held after `release all` listed them. Their resends get through.
     await terminal.untilNot(/fault: B/);
   });
 
@@ -73,7 +73,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.untilNot(/1 fault: B/);
   });
 
-  test('and it ends as ever', async () => {
+  test('q quits and restores the terminal', async () => {
     terminal.press('qy');
     expect(await terminal.exited).toBe(0);
     expectRestored(terminal);

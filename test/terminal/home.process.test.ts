@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** By words that only one line holds. */
+/** Opens an entry by searching for words that match only this entry. */
 function open(words: string): void {
   terminal.press(`/\u0015${words}\r`);
 }
@@ -36,14 +36,14 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   });
   afterAll(() => terminal.close());
 
-  test('a case is played by hand, and P leads back', async () => {
+  test('a case opens in the playground, and P returns to the home screen', async () => {
     open('one of five nodes accepted');
     await terminal.until(/play case-2[\s\S]*next › Amy asks for/);
     terminal.press('P');
     await isHome();
   });
 
-  test('a preset runs without processes with s', async () => {
+  test('s runs a preset as a simulation', async () => {
     terminal.press('/run3\t');
     await terminal.until(/› run3[\s\S]*s simulate/);
     terminal.press('s');
@@ -52,14 +52,14 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     await isHome();
   });
 
-  test('a rule got wrong is shown to its red end, and P leads back', async () => {
+  test('a broken version opens with its violation, and P returns to the home screen', async () => {
     open('forgets-promise');
     await terminal.until(/VIOLATED agreement/);
     terminal.press('P');
     await isHome();
   });
 
-  test('a scenario of friends is walked through, one of a log is gone over', async () => {
+  test('a scenario of friends opens in the playground, and a log scenario as a recording', async () => {
     open('duels-end-by-backing-off');
     await terminal.until(/play duels-end-by-backing-off {3}safe/);
     terminal.press('P');
@@ -79,7 +79,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     await isHome();
   });
 
-  test('what cannot be opened is said in one sentence, at home', async () => {
+  test('an unknown name shows a one-sentence error on the home screen', async () => {
     terminal.press(':gallery forgets-promises\r');
     await terminal.until(/there is no broken version "forgets-promises"; did you mean forgets-promise\?/);
     terminal.press('q');
@@ -88,7 +88,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   });
 });
 
-test('a cluster that runs elsewhere is found without its address, and goes on when it is left', async () => {
+test('attach finds a running cluster without its address, and the cluster survives the detach', async () => {
   const env = { TMPDIR: folder };
   const size = { columns: 100, rows: 30 };
   const first = openProgram(['run', '--pace', 'full'], size, env);

@@ -12,7 +12,7 @@ import { openProgram } from './terminal.js';
 const course = fileURLToPath(new URL('../../course', import.meta.url));
 const store = fileURLToPath(new URL('../hosted/fixtures/kv.mjs', import.meta.url));
 
-test('a hosted program is killed and comes back, is asked by hand, and ends with the dashboard', async () => {
+test('a hosted program is killed, restarted, sent a request, and ends with the dashboard', async () => {
   const words = ['host', '--bin', store, '--node-count', '3', '--rate', '20'];
   const terminal = openProgram(words, { columns: 100, rows: 40 });
   try {
@@ -43,7 +43,7 @@ test('a hosted program is killed and comes back, is asked by hand, and ends with
   }
 });
 
-test('programs of the course are shown with their checks, killed, cut off and given a value by hand', async () => {
+test('course programs are shown with their checks, killed, cut off and given a typed value', async () => {
   const words = ['host', '--course', course, '--values', '100', '--rate', '10', '--settle', '0.5'];
   const terminal = openProgram(words, { columns: 120, rows: 44 });
   try {
@@ -69,7 +69,7 @@ test('programs of the course are shown with their checks, killed, cut off and gi
   }
 });
 
-test('what is wrong with a program that does not start stays on the screen', async () => {
+test('the error of a program that fails to start stays on the screen', async () => {
   const terminal = openProgram(['host', '--bin', 'false', '--node-count', '1'], { columns: 100, rows: 30 });
   try {
     await terminal.until(/Stopped: n0 ended with code 1 before it answered the "init" message/);
@@ -83,14 +83,15 @@ const misfit = fileURLToPath(new URL('../hosted/fixtures/misfit.mjs', import.met
 const leftMs = 30_000;
 
 test.runIf(process.platform === 'linux')(
-  'whenever the dashboard is killed, nothing is left of programs that start others',
+  'killing the dashboard at any time leaves no hosted program or child process running',
   async () => {
     const random = seededRandom(1);
     for (let round = 0; round < (isLong ? 100 : 2); round++) {
       const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-killed-'));
       const words = ['host', '--bin', misfit, '-w', 'echo', '--node-count', '3', '--', 'forks'];
       const terminal = openProgram(words, { columns: 80, rows: 24 }, { TMPDIR: folder });
-      // Three programs with two others each, the dashboard and two guards: it dies while they start, or later.
+      // There are 12 processes: three programs with two children each, the dashboard and two guards. The dashboard is
+      // killed while they start, or afterwards.
       const there = random.between(3, 12);
       while (processesWith(`TMPDIR=${folder}`).length < there) await delay(1);
       await terminal.close();

@@ -29,7 +29,7 @@ describe.each([
   const terminal = opened(openInShell(`cd ${folder} && PAXOS_TUI play case-1; echo "left with $?"; read _`, size));
   const name = `played-${size.columns}.txt`;
 
-  test('is walked through to the end', async () => {
+  test('is played step by step to the end', async () => {
     await terminal.until(/next › Amy asks for "Oppenheimer"/);
     terminal.press('\r');
     await terminal.until(/Amy picks ballot 1\.Amy/);
@@ -40,7 +40,7 @@ describe.each([
     await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));
   });
 
-  test('is gone back, left and played on freely', async () => {
+  test('is undone by several steps, and then continued freely', async () => {
     terminal.press('uuuuuuuu');
     await terminal.until(/next › Eva receives Cal's promise/);
     terminal.press('\t\tGx');
@@ -56,7 +56,7 @@ describe.each([
     await terminal.until(/Eva picks ballot 2\.Eva/);
   });
 
-  test('is saved as a scenario that the world replays, and never over another file', async () => {
+  test('is saved as a scenario that replays, and never overwrites a file', async () => {
     terminal.press(`\u0013\u0015${name}\r`);
     await terminal.until(new RegExp(`Saved \\d+ commands to [\\s\\S]*${name}`));
     terminal.press(`\u0013\u0015${name}\r`);
@@ -66,14 +66,14 @@ describe.each([
     expect(replayScenario(text, createMachine)).toMatchObject({ ok: true, text });
   });
 
-  test('is left without a question once it is saved, and the terminal given back', async () => {
+  test('quits without a question once it is saved, and restores the terminal', async () => {
     terminal.press('q');
     await terminal.until(/left with 0/);
     expectRestored(terminal);
   });
 });
 
-test('ctrl-c leaves at once, whatever is unsaved or asked', async () => {
+test('ctrl-c quits at once, even with unsaved moves and an open question', async () => {
   const terminal = opened(openProgram(['play', '--names', 'Ann,Bob,Cleo'], { columns: 80, rows: 24 }));
   await terminal.until(/Ann, Bob and Cleo vote/);
   terminal.press('p');

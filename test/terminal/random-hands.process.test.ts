@@ -16,7 +16,7 @@ const isLong = process.env.PAXOS_TUI_LONG === '1';
 const longPlayMs = 3_600_000;
 const shortBurstCount = 5;
 const keysOfBurst = 60;
-/** Longer than the time after which the program gives up an unfinished escape sequence or paste. */
+/** Longer than the program's timeout for an unfinished escape sequence or paste. */
 const askAgainMs = 1_200;
 const columns = 100;
 /** The screen is checked with these numbers of rows in turn, so that each check begins with a resize. */
@@ -138,7 +138,7 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
     const hasQuit = await expectAnswer(terminal, checkedRows[answersMs.length % 2] ?? 0);
     answersMs.push(Math.round(performance.now() - askedAt));
     if (!hasQuit) continue;
-    // A crash restores the terminal, too, so only the exit code tells it from a key that quits.
+    // A crash also restores the terminal, so only the exit code distinguishes it from a normal quit.
     expect(await terminal.exited, terminal.screen().join('\n')).not.toBe(exitCodes.fatalError);
     expectRestored(terminal);
     terminal = await open();
@@ -151,7 +151,7 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
   if (isLong) await annotate(`${answersMs.length} bursts; the slowest answers took ${slowest.join(', ')} ms`);
 });
 
-/** Processes that work in the folder: all that the program started are among them. */
+/** Returns the processes whose working directory is `path`. These include all that the program started. */
 function processesIn(path: string): readonly string[] {
   return readdirSync('/proc').filter((name) => {
     try {

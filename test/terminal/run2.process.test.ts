@@ -19,12 +19,12 @@ describe.each(sizes)('run2 at $columns x $rows', (size) => {
   afterAll(() => terminal.close());
 
   describe('starts', startsAndDecides);
-  describe('obeys', obeysKeys);
-  describe('fits', () => fitsAndEnds(size));
+  describe('handles keys', obeysKeys);
+  describe('resizes and quits', () => fitsAndEnds(size));
 });
 
 function startsAndDecides(): void {
-  test('the home offers the runs, each with what it is', async () => {
+  test('the home screen lists the presets, each with a description', async () => {
     terminal.press('\t');
     await terminal.until(/Run +─ single decrees/);
     const text = terminal.screen().join('\n');
@@ -33,18 +33,18 @@ function startsAndDecides(): void {
     }
   });
 
-  test('Enter starts the selected one, and every node comes up', async () => {
+  test('Enter starts the selected preset, and every node comes up', async () => {
     terminal.press('/run2\r\r');
     await terminal.until(/19\/19 up/);
     for (const label of ['p0', 'a3', 'l10', 'c18']) expect(terminal.screen().join('\n')).toContain(label);
   });
 
-  test('a key makes the pace faster while it elects', async () => {
+  test('+ makes the pace faster during the election', async () => {
     terminal.press('+');
     await terminal.until(/pace fast/);
   });
 
-  test('it elects, assigns roles and decides, and every learner and client shows the value', async () => {
+  test('the cluster elects a leader and decides, and all learners and clients learn the value', async () => {
     await terminal.until(/E l10/);
     await terminal.until(/decided \d+, known to 13 of 13/);
     await terminal.until(/ safe /);
@@ -59,19 +59,19 @@ function startsAndDecides(): void {
 }
 
 function obeysKeys(): void {
-  test('a key kills the selected acceptor, and the screen says so', async () => {
+  test('X kills the selected acceptor, and the screen shows it as killed', async () => {
     terminal.press('X');
     await terminal.until(/^›x a3 +acceptor\?? +killed/m);
     await terminal.until(/18\/19 up/);
   });
 
-  test('a key restarts it from its disk', async () => {
+  test('r restarts the acceptor from its disk', async () => {
     terminal.press('r');
     await terminal.until(/^› {2}a3 +acceptor\?? +up/m);
     await terminal.until(/19\/19 up/);
   });
 
-  test('a key pauses it, and the same one lets it go on', async () => {
+  test('z pauses the acceptor, and a second z resumes it', async () => {
     terminal.press('z');
     await terminal.until(/^›z a3 +acceptor\?? +paused/m);
     terminal.press('z');
@@ -98,7 +98,7 @@ function obeysKeys(): void {
     await terminal.until(/decided \d+, known to 13 of 13/);
   });
 
-  test('the help is made of the keys and searched by typing', async () => {
+  test('the help lists the keys, and typing filters it', async () => {
     terminal.press('?');
     await terminal.until(/\[Help\]/);
     terminal.press('empty disk');
@@ -110,7 +110,7 @@ function obeysKeys(): void {
 }
 
 function fitsAndEnds({ columns, rows }: { readonly columns: number; readonly rows: number }): void {
-  test('resizing never garbles it', async () => {
+  test('the screen is drawn correctly after each resize', async () => {
     terminal.resize(100, 30);
     await terminal.until(/^ run2 [\s\S]*Messages[\s\S]*\n.* help$/);
     terminal.resize(30, 8);
@@ -120,7 +120,7 @@ function fitsAndEnds({ columns, rows }: { readonly columns: number; readonly row
     expect(terminal.screen().filter((row) => row.startsWith(' run2 ')).length).toBe(1);
   });
 
-  test('quitting asks, No is the default, and yes gives the terminal back', async () => {
+  test('q asks for confirmation, the default is No, and y quits and restores the terminal', async () => {
     terminal.press('q');
     await terminal.until(/y\/N +End 19 processes and quit\?/);
     terminal.press('\r');

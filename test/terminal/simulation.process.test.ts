@@ -15,13 +15,13 @@ const size = { columns: 100, rows: 30 };
 
 let terminal: Terminal;
 
-/** Where the screen says that it stands. */
+/** Reads the number of the shown event and the total from the screen. */
 function place(): { readonly event: number; readonly total: number } {
   const [, event, total] = /event (\d+) of (\d+)/.exec(terminal.screen().join('\n')) ?? [];
   return { event: Number(event), total: Number(total) };
 }
 
-/** The exit may be known before the emulator has read the last of what was written. */
+/** Asserts a clean exit. The process may exit before the emulator has processed its last output. */
 async function expectLeft(): Promise<void> {
   expect(await terminal.exited).toBe(0);
   await terminal.until(/^/, () => terminal.emulator.buffer.active.type === 'normal');
@@ -37,7 +37,7 @@ describe('run2 --sim --seed 6', () => {
   });
   afterAll(() => terminal.close());
 
-  test('says that it is a simulation, its seed and its time', () => {
+  test('the header shows "simulation", the seed and the virtual time', () => {
     expect(terminal.screen()[0]).toMatch(/run2 {2}simulation, seed 6 .*19\/19 up .*virtual \d+\.\d{3} s/);
   });
 
@@ -46,7 +46,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/stopped at event (\d+) of \1, \d+\.\d{3} s: s runs/);
   });
 
-  test('back, to what matters, and to the newest event again', async () => {
+  test('keys go back to past events, X is refused there, and E returns to the newest event', async () => {
     terminal.press('{');
     await terminal.until(/event \d+ of \d+, .*: E returns to now/, () => place().event < place().total);
     terminal.press(':event 60\r');
@@ -70,7 +70,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.untilNot(/Why \d+ was decided/);
   });
 
-  test('. lets one event more happen', async () => {
+  test('. advances the simulation by one event', async () => {
     terminal.press('d');
     await terminal.until(/decree 1/);
     const { total } = place();
@@ -82,7 +82,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/stopped at event/);
   });
 
-  test('a fault strikes while time stands still, and time goes on from there', async () => {
+  test('X kills a node while the clock is stopped, and s resumes from there', async () => {
     terminal.press('X');
     await terminal.until(/^›x p0 +proposer +killed/m);
     terminal.press('s');
@@ -90,7 +90,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/18\/19 up/);
   });
 
-  test('A goes on from a past event, V compares both ways and changes between them', async () => {
+  test('A branches at a past event, and V compares the branches and switches between them', async () => {
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
     terminal.press('A');
@@ -111,7 +111,7 @@ describe('run2 --sim --seed 6', () => {
     await terminal.until(/decided \d+, known to 13 of 13/);
   });
 
-  test('q leaves at once and gives the terminal back', async () => {
+  test('q quits at once and restores the terminal', async () => {
     terminal.press('q');
     await expectLeft();
   });
@@ -120,11 +120,11 @@ describe('run2 --sim --seed 6', () => {
 describe('its recording', () => {
   beforeAll(async () => {
     terminal = openProgram(['replay', file], size);
-    await terminal.until(/the run was ended/); // Before it is read whole, there is little to go back to.
+    await terminal.until(/the run was ended/); // Going back needs the whole recording, so wait until it is read.
   });
   afterAll(() => terminal.close());
 
-  test('is gone over with the same keys', async () => {
+  test('is navigated with the same keys', async () => {
     terminal.press('<');
     await terminal.until(/event \d+ of \d+, .*: E returns to the end/);
     terminal.press(':event 1\r');

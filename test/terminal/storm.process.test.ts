@@ -8,7 +8,7 @@ import { seededRandom } from '../../src/faults/random.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, mainPath, openProgram } from './terminal.js';
 
-/** Everything but what quits; a recording cannot be changed, so the screen stands still. */
+/** Keys that do not quit. They cannot change a recording, so the screen changes only in response to input. */
 const keys = [
   ...[
     'j',
@@ -48,12 +48,12 @@ const keys = [
   ],
 ];
 
-/** Nothing lies over them. */
+/** Matches the screen when no overlay covers the panes. */
 const panes = /^ run [\s\S]*\n.* help$/;
 
 /**
- * Closes whatever is open and waits until all keys and sizes before were handled. Without Esc, which would be taken
- * together with a key right behind it: a colon, an erased line and Enter close every line, help and page.
+ * Closes any overlay, and waits until all earlier keys and resizes are handled. It avoids Esc, which would merge with
+ * the next key into an escape sequence. A colon, ctrl-u and Enter close every input line, help and page.
  */
 async function settle(terminal: Terminal, seed: number): Promise<void> {
   terminal.press(`:\u0015\r:settled${seed}`);
@@ -90,7 +90,7 @@ describe('a recording of run in a terminal', () => {
   });
 
   test.each(process.env.PAXOS_TUI_LONG === undefined ? [1, 2] : [1, 2, 3, 4, 5])(
-    'storm %i leaves nothing behind on the screen',
+    'random keys and resizes with seed %i leave no stale text on the screen',
     async (seed) => {
       const terminal = opened();
       const random = seededRandom(seed);
@@ -122,7 +122,7 @@ describe('a recording of run in a terminal', () => {
     await terminal.until(panes);
   });
 
-  test('and q quits a recording without a question', async () => {
+  test('q quits a recording without a question', async () => {
     const terminal = opened();
     terminal.press('q');
     expect(await terminal.exited).toBe(0);

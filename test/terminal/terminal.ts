@@ -8,20 +8,20 @@ import xterm from '@xterm/headless';
 import { expect } from 'vitest';
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
-/** Only what hangs takes so long. */
+/** The timeout of each wait. Only a program that hangs takes this long. */
 const awaitMs = 120_000;
 
 export type Terminal = {
   readonly pid: number;
   /** The rows of the screen, without blanks at their ends. */
   screen(): readonly string[];
-  /** Settles once the screen holds this, and the rest holds too; fails with the screen where it never does. */
+  /** Resolves once the screen matches `what` and `rest` returns true. On timeout, rejects with the screen's text. */
   until(what: RegExp, rest?: () => boolean): Promise<void>;
   untilNot(what: RegExp): Promise<void>;
   press(keys: string): void;
   resize(columns: number, rows: number): void;
   signal(name: string): void;
-  /** As closing its window does. */
+  /** Closes the pseudo-terminal, as closing its window does. */
   hangUp(): void;
   /** Everything that the program wrote, with its escape sequences. */
   written(): string;
@@ -29,7 +29,7 @@ export type Terminal = {
   forgetWritten(): void;
   readonly emulator: InstanceType<typeof xterm.Terminal>;
   readonly exited: Promise<number>;
-  /** Ends the program, whatever it is doing, and waits until it is gone. */
+  /** Kills the program, and waits until it has exited. */
   close(): Promise<void>;
 };
 
@@ -38,7 +38,7 @@ type Size = { readonly columns: number; readonly rows: number };
 export const openProgram = (args: readonly string[], size: Size, env: { readonly [name: string]: string } = {}) =>
   openTerminal(process.execPath, [mainPath, ...args], size, env);
 
-/** In a shell, so that the terminal's modes can be asked for before and after. */
+/** Runs the program in a shell script, which can query the terminal's modes before and after it. */
 export const openInShell = (script: string, size: Size) =>
   openTerminal('/bin/sh', ['-c', script.replaceAll('PAXOS_TUI', `${process.execPath} ${mainPath}`)], size, {});
 
@@ -59,11 +59,11 @@ function openTerminal(
   let written = '';
   child.onData((data) => {
     emulator.write(data, () => {
-      written += data; // What the screen shows and what was written are always of the same moment.
+      written += data; // Appended here, so that `written` and the screen always agree.
       for (const watcher of watchers) watcher();
     });
   });
-  // What it wrote last is still to be drawn when its end is told.
+  // The emulator may still have output to process when the exit is reported, so wait for that.
   const exited = new Promise<number>((resolve) => {
     child.onExit(({ exitCode }) => emulator.write('', () => resolve(exitCode)));
   });
@@ -106,7 +106,7 @@ function openTerminal(
       try {
         child.kill('SIGKILL');
       } catch {
-        // It is gone already.
+        // The process has already exited.
       }
       await exited;
       emulator.dispose();
@@ -122,7 +122,7 @@ function rowsOf(emulator: InstanceType<typeof xterm.Terminal>): readonly string[
   );
 }
 
-/** Of a person's shell, without what tests and build machines set. */
+/** Returns the environment of a normal user shell, without the variables that test runners and CI set. */
 function plainEnv(): { [name: string]: string } {
   const kept = ['PATH', 'HOME', 'TMPDIR', 'XDG_RUNTIME_DIR', 'USER'];
   const env: { [name: string]: string } = { LANG: 'C.UTF-8' };
@@ -133,7 +133,7 @@ function plainEnv(): { [name: string]: string } {
   return env;
 }
 
-/** The program gave everything back that it took from the terminal. */
+/** Asserts that the program restored the main screen, the paste mode, line wrapping and the cursor. */
 export function expectRestored(terminal: Terminal): void {
   const { emulator } = terminal;
   expect(emulator.buffer.active.type).toBe('normal');

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { logTourSteps, tourSteps } from '../../src/tui/tour/steps.js';
 import { expectRestored, openProgram, type Terminal } from './terminal.js';
 
-/** Keys, and what the screen must hold before those behind it are pressed. */
+/** The keys for each step. A pattern makes the test wait for that text before it presses the next keys. */
 const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   ballot: ['p', /Amy proposes:/, '\r'],
   promise: ['\r\r\r\r\r'],
@@ -48,7 +48,7 @@ describe.each([
     },
   );
 
-  test('P leads home, without a question about what was played', async () => {
+  test('P returns to the home screen without asking about unsaved moves', async () => {
     await terminal.until(/^ \w+ \d+ of \d+ {2}[\s\S]*(?:Friends +promised|L r0 )/);
     terminal.press('P');
     await terminal.until(/Enter open/);
@@ -59,10 +59,10 @@ describe.each([
   });
 });
 
-test('a challenge that asks for a rule says whether it is the right one', async () => {
+test('the challenge find-the-rule reports whether an answer is right', async () => {
   terminal = openProgram(['tour', 'find-the-rule'], { columns: 120, rows: 36 });
   await terminal.until(/^ Challenge 2 of 3 [\s\S]*Friends +promised/);
-  // One of three is right, and another one each time.
+  // One of the three answers is right, and it varies from run to run.
   const said: string[] = [];
   for (const answer of ['1', '2', '3']) {
     terminal.press(`:answer ${answer}\r`);

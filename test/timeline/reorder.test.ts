@@ -13,7 +13,7 @@ const at = (atMs: number): TraceRecord => ({
   text: '',
 });
 
-/** One process reports at once, the other one `lateMs` later; answers the times in the order of taking. */
+/** One process reports at once, and another one `lateMs` later. Returns the times in the order of the output. */
 function taken(lateMs: number): readonly number[] {
   const reorder = new ReorderBuffer();
   const times: number[] = [];
@@ -32,17 +32,17 @@ test.each([
   [100, 0],
   [280, 1],
   [900, 1],
-])('of reports that come %i ms late %i at most is out of its place: the first', (lateMs, most) => {
+])('if reports arrive %i ms late, at most %i is out of order', (lateMs, most) => {
   const times = taken(lateMs);
   expect(times.length).toBeGreaterThan(200);
   expect(inversions(times)).toBeLessThanOrEqual(most);
 });
 
-test('reports that come later than anybody waits for are taken all the same', () => {
+test('reports that arrive later than the longest wait are delivered out of order', () => {
   expect(inversions(taken(3_000))).toBeGreaterThan(1);
 });
 
-test('the window closes again once reports come in time', () => {
+test('the reorder window shrinks again once reports arrive in time', () => {
   const reorder = new ReorderBuffer();
   for (const time of [1_000, 100]) reorder.add(at(time));
   const wide = reorder.quietMs;

@@ -16,7 +16,7 @@ import { createClusterView } from '../../src/views/cluster-view.js';
 import { presetNamed } from '../tui/scene.js';
 import { verdictAlone } from '../sim/judged.js';
 
-/** Small, so that the folds let go of lines and messages, too. */
+/** Small, so that the views also drop old lines and messages. */
 const linesMax = 200;
 const folds = () => ({
   eventLog: createEventLog(linesMax),
@@ -45,7 +45,7 @@ function timelineOf(
   return timeline;
 }
 
-/** The same from the first record on. */
+/** Computes the state after `event` from the first record on, without checkpoints. */
 function freshAt(records: readonly TraceRecord[], event: number) {
   const { eventLog, messages, judge } = folds();
   const cluster = createClusterView();
@@ -80,7 +80,7 @@ const plain = ({
 let presets: readonly Preset[];
 let troubled: readonly TraceRecord[];
 
-/** As a swarm of faults has it; every second one told with reports out of order, as batches of workers come. */
+/** Returns the trace of a run with random faults. Odd seeds have records out of order, as real workers report them. */
 function swarm(seed: number): readonly TraceRecord[] {
   const preset = presets[seed % presets.length] ?? expect.fail('no preset');
   const records: TraceRecord[] = [];
@@ -90,7 +90,7 @@ function swarm(seed: number): readonly TraceRecord[] {
     : records.map((_, index) => records[inBatches(index, records.length)] ?? expect.fail());
 }
 
-/** Pairs of batches of eight are told the other way round. */
+/** Maps an index so that adjacent batches of eight records are swapped. */
 function inBatches(index: number, length: number): number {
   const other = Math.floor(index / 8) % 2 === 0 ? index + 8 : index - 8;
   const isWhole = index - (index % 16) + 16 <= length;
@@ -106,7 +106,7 @@ beforeAll(async () => {
 });
 
 describe('the state after an event', () => {
-  test('is that of a fresh fold, wherever one comes from', () => {
+  test('equals a fresh computation, in any order of jumps', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10_000 }),
@@ -125,7 +125,7 @@ describe('the state after an event', () => {
     );
   });
 
-  test('a broken run: the violation is there from its event on, and not before', () => {
+  test('has a violation from the violating event on, and not before', () => {
     const broken = troubled.map(breakDecision);
     const timeline = timelineOf(broken, 50);
     const judge = createJudge();
@@ -141,14 +141,14 @@ describe('the state after an event', () => {
     expect(plain(timeline.momentAt(first + 300))).toEqual(plain(freshAt(broken, first + 300)));
   });
 
-  test('step by step, forth and back', () => {
+  test('is correct when stepping forward and back', () => {
     const timeline = timelineOf(troubled, 1_000);
     for (const event of [1_500, 1_501, 1_502, 1_503, 1_502, 1_501, 1_400, 1_399, 0, 1]) {
       expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));
     }
   });
 
-  test('marks the lines that the event brought', () => {
+  test('marks the first log line that the event added', () => {
     const timeline = timelineOf(troubled, 300);
     for (let event = 1; event < 400; event += 7) {
       const { firstLineId } = timeline.momentAt(event);
@@ -156,7 +156,7 @@ describe('the state after an event', () => {
     }
   });
 
-  test('leaves the folds that go on alone', () => {
+  test('is computed without changing the live views', () => {
     const all = folds();
     const { eventLog, messages, judge } = all;
     const timeline = new Timeline(all, { recordsMax: Number.POSITIVE_INFINITY, checkpointSpacing: 64 });
@@ -173,8 +173,8 @@ describe('the state after an event', () => {
   });
 });
 
-describe('what is kept', () => {
-  test('a bounded window forgets its oldest events, says so, and is exact in what is left', () => {
+describe('memory limits', () => {
+  test('a bounded timeline drops its oldest events, and is exact for the remaining ones', () => {
     const timeline = timelineOf(troubled, 100, 500);
     expect(timeline.total).toBe(troubled.length);
     expect(timeline.first).toBeGreaterThan(troubled.length - 700);
@@ -185,7 +185,7 @@ describe('what is kept', () => {
     expect(timeline.nextMilestone(0, 1)).toBeGreaterThan(timeline.first);
   });
 
-  test('too many checkpoints are thinned out, and nothing changes but how long a jump takes', () => {
+  test('the state stays correct when excess checkpoints are thinned out', () => {
     const timeline = timelineOf(troubled, 1);
     for (const event of [5, 1_000, troubled.length - 1]) {
       expect(plain(timeline.momentAt(event))).toEqual(plain(freshAt(troubled, event)));
@@ -193,8 +193,8 @@ describe('what is kept', () => {
   });
 });
 
-describe('places in a run', () => {
-  test('moments that matter lead forth and back through the same events', () => {
+describe('navigation in a run', () => {
+  test('nextMilestone visits the same events forward and backward', () => {
     const timeline = timelineOf(troubled, 500);
     const forth: number[] = [];
     for (let at = timeline.nextMilestone(0, 1); at !== null; at = timeline.nextMilestone(at, 1)) forth.push(at);
@@ -205,7 +205,7 @@ describe('places in a run', () => {
     expect(back.reverse()).toEqual(forth);
   });
 
-  test('a time is the last event up to it', () => {
+  test('eventAtTime returns the last event at or before the time', () => {
     const timeline = timelineOf(troubled, 500);
     const event = timeline.eventAtTime(400);
     expect(troubled[event - 1]?.atMs).toBeLessThanOrEqual(400);
@@ -214,7 +214,7 @@ describe('places in a run', () => {
   });
 });
 
-/** A learner that decides something else. */
+/** Changes the decided value in all records from index 200 on, to cause a violation. */
 function breakDecision(record: TraceRecord, index: number): TraceRecord {
   if (record.kind !== 'step' || index < 200) return record;
   const effects = record.effects.map((effect) =>

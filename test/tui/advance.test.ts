@@ -17,7 +17,10 @@ beforeAll(async () => {
   preset = { ...(await presetNamed('replicas')), pace: 'full' };
 });
 
-/** A dashboard on a stopped simulation with so many records; its clock refuses to step for ever. */
+/**
+ * Opens a dashboard on a stopped simulation with at least `recordsMin` records. Its clock throws after `stepsMax`
+ * steps.
+ */
 async function open(recordsMin: number) {
   const wallClock = { nowMs: () => 0, after: () => () => {} };
   const session = createSimulatedSession({ preset, seed: 1, createMachine, wallClock, isRunning: false });
@@ -60,7 +63,7 @@ async function open(recordsMin: number) {
   return { store, feed, press, steps: () => steps, done: () => work };
 }
 
-test('what waits to be read is read before one event comes', async () => {
+test('a single step first processes all pending records', async () => {
   const { store, feed, press, steps, done } = await open(6_000);
   const { receivedCount } = feed;
   expect(feed.timeline.total).toBeLessThan(receivedCount);
@@ -72,7 +75,7 @@ test('what waits to be read is read before one event comes', async () => {
   expect(store.state.atEvent ?? feed.timeline.total).toBe(receivedCount + 1);
 });
 
-test('a long way is gone in slices, is told in the footer, and Esc ends it', async () => {
+test('a long advance runs in slices, is shown in the footer, and stops at Esc', async () => {
   const { store, feed, press, steps, done } = await open(600);
   const before = feed.receivedCount;
   press(':', ...'step 999999999', 'enter');

@@ -13,7 +13,7 @@ const [c1, p1, a1, l1] = [
   nodeInGroup('acceptors', 1),
   nodeInGroup('learners', 1),
 ];
-/** At the pace that people watch; all is learned by then. */
+/** The run at normal pace. All values are learned by this time. */
 const whole = await feedAt('multicast', 60_000);
 const facts = factsOf(whole);
 const begun = await feedAt('multicast-catch-up', 1_000);
@@ -32,7 +32,7 @@ function submitted(text: string, state: State = stateAt(100, 30)): unknown {
 }
 
 describe('a screen of an atomic broadcast', () => {
-  test('has exactly its rows and never a row that is too wide', () => {
+  test('has the exact number of rows, and no row that is too wide', () => {
     const keys = [[], ['4'], ['4', 'k', 'k'], ['p'], ['tab', 'tab'], ['enter'], ['4', 'enter']];
     expect(misfitsOf(whole, l1, keys)).toEqual([]);
   });
@@ -46,7 +46,7 @@ describe('a screen of an atomic broadcast', () => {
     expect(title?.trim().split(/\s+/)).toEqual(expect.arrayContaining(words));
   });
 
-  test('shows each role its own figures, ballots by the names of their proposers, and the leader', () => {
+  test('shows the numbers of each role, ballots with proposer names, and the leader', () => {
     const rows = textOf(stateAt(132, 40)).split('\n');
     const rowOf = (label: string): string => rows.find((row) => new RegExp(`^.. ${label} `).test(row)) ?? '';
     const ballot = facts.cluster.leader === p1 ? 'p1' : 'p2';
@@ -64,7 +64,7 @@ describe('a screen of an atomic broadcast', () => {
     expect(textOf(stateAt(80, 20))).toContain('same order: OK');
   });
 
-  test('says where the checks cannot be told, in as many rows', async () => {
+  test('says that the checks need a fuller trace, and keeps its number of rows', async () => {
     const counted = await feedAt('multicast', 5_000, [], 'counters');
     for (const rows of [20, 24]) {
       const screen = screenOf(stateAt(80, rows), counted, factsOf(counted));
@@ -92,7 +92,7 @@ function pageText(selected: typeof c1, feed = whole): string {
 }
 
 describe('the page of a node', () => {
-  test('says what its role has to say', () => {
+  test('shows the details of its role', () => {
     expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are confirmed as decided/);
     expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
@@ -103,20 +103,20 @@ describe('the page of a node', () => {
   });
 });
 
-describe('a second run beside this one', () => {
+describe('the warning that a wiped acceptor may start a second broadcast', () => {
   const a2 = nodeInGroup('acceptors', 2);
   const kill = { atMs: 59_000, request: { type: 'kill', node: a2 } } as const;
   const asked = (key: string, now: RunFacts): string => {
     const { state, commands } = press(stateAt(132, 40, { selected: a2 }), now, key);
     return state.overlay?.type === 'question' ? state.overlay.text : `${commands.length} commands`;
   };
-  /** As if its acceptors had kept all in memory. */
+  /** Returns the facts as if the acceptors had no disks. */
   const inMemory = (now: RunFacts): RunFacts => {
     const { preset } = now.cluster;
     return preset === null ? now : { ...now, cluster: { ...now.cluster, preset: { ...preset, storage: 'memory' } } };
   };
 
-  test('can begin where two of three acceptors began, if one forgets: that is said, and asked before', async () => {
+  test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
     expect(textOf(stateAt(132, 40), two)).toContain('unsafe to wipe an acceptor');
     expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
@@ -126,7 +126,7 @@ describe('a second run beside this one', () => {
     expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* may start over/);
   });
 
-  test('cannot where all three wrote down who they are: one may forget, and then no other', async () => {
+  test('does not appear if all three are members, until one of them is wiped', async () => {
     expect(textOf(stateAt(132, 40))).not.toContain('spared');
     expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
@@ -147,11 +147,11 @@ describe('p', () => {
     expect(submitted('9', stateAt(100, 30, { selected: c1 }))).toEqual({ ...request, value: '9', client: c1 });
   });
 
-  test('wants a line', () => {
+  test('refuses an empty line', () => {
     expect(submitted(' ')).toBe('Type a value, such as 99.');
   });
 
-  test('a load, a decree and other members make no sense here, and that is said', () => {
+  test('is suggested when the user presses the key for load or for the next decree', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('You cannot generate load in an atomic broadcast: press p to submit a value.');
     expect(said('d')).toBe('An atomic broadcast has slots instead of decrees: press p to submit another value.');

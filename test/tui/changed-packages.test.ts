@@ -38,7 +38,7 @@ const styles = [
 const piece = fc.tuple(fc.constantFrom(...texts), fc.constantFrom(...styles)).map(([text, style]) => style(text));
 const row = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(''));
 
-test('rows with colours, wide characters and cut ends', () => {
+test('rows with colours, wide characters and clipped ends are drawn the same', () => {
   expect(changed.draw([colours.red('a → b')])).toContain('a → b');
   fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 4 }), (rows) => {
@@ -48,7 +48,7 @@ test('rows with colours, wide characters and cut ends', () => {
   );
 });
 
-/** Megabytes that the heap has gained after many different texts, as counters bring them in a run of hours. */
+/** Returns the heap growth after measuring many different texts, as counters produce them in a long run. */
 function megabytesKept({ measureAndCut }: Packages): number {
   const before = usedHeapMegabytes();
   for (let count = 0; count < 20_000; count++) measureAndCut(`${count} records read`);
@@ -61,9 +61,9 @@ function usedHeapMegabytes(): number {
   return process.memoryUsage().heapUsed / 1_000_000;
 }
 
-test('texts that were measured and cut are forgotten', () => {
+test('the changed packages do not retain texts that they measured and truncated', () => {
   expect(changed.measureAndCut('1234567890123')).toBe('123456789…');
   expect(megabytesKept(changed)).toBeLessThan(2);
-  // A measure that finds nothing would be no proof.
+  // The original packages must show the leak, or the measurement would prove nothing.
   expect(megabytesKept(original)).toBeGreaterThan(3);
 });

@@ -30,7 +30,7 @@ beforeAll(async () => {
   total = feed.timeline.total;
 });
 
-/** What the store makes of the state. */
+/** Returns the facts that the store computes for this state. */
 function seen(state: State, change: Partial<RunFacts> = {}): RunFacts {
   const { cluster, verdict, viewedEvent, decisionReasons } = new PastView(feed).shownState(
     state,
@@ -63,27 +63,27 @@ describe('keys', () => {
     expect(press1(at(from), key, recorded).state.atEvent).toBe(to);
   });
 
-  test('from now on backwards', () => {
+  test('keys go back from the newest event, and between milestones', () => {
     expect(press1(run, ',', recorded).state.atEvent).toBe(total - 1);
     expect(press1(run, '<').state.atEvent).toBe(total - 100);
     expect(press1(run, '{').state.atEvent).toBe(feed.timeline.nextMilestone(total, -1));
     expect(press1(at(0), '}').state.atEvent).toBe(feed.timeline.nextMilestone(0, 1));
   });
 
-  test('a live run and a recording are frozen and let go by s', () => {
+  test('s freezes and unfreezes the view of a live run', () => {
     const frozen = press1(run, 's');
     expect([frozen.state.atEvent, frozen.commands]).toEqual([total, []]);
     expect(press1(frozen.state, 's').state.atEvent).toBeNull();
   });
 
-  test('a simulation is stopped and run by s, and by going over it', () => {
+  test('s stops and resumes a simulation, and stepping back stops it', () => {
     expect(press1(run, 's', running)).toMatchObject({ state: { atEvent: null }, commands: [{ change: 'stop' }] });
     expect(press1(run, 's', simulated)).toMatchObject({ state: { atEvent: null }, commands: [{ change: 'run' }] });
     expect(press1(at(5), 's', simulated)).toMatchObject({ state: { atEvent: null }, commands: [{ change: 'run' }] });
     expect(press1(run, ',', running)).toMatchObject({ state: { atEvent: total - 1 }, commands: [{ change: 'stop' }] });
   });
 
-  test('at the end of a simulation one event more happens; at that of anything else nothing does', () => {
+  test('stepping past the newest event advances a simulation, but not a live run', () => {
     expect(press1(run, '.', simulated).commands).toEqual([{ type: 'advance', fromEvent: null, eventCount: 1 }]);
     expect(press1(run, '>', simulated).commands).toEqual([{ type: 'advance', fromEvent: null, eventCount: 100 }]);
     expect(press1(at(total - 1), '>', simulated).commands).toEqual([
@@ -98,7 +98,7 @@ describe('keys', () => {
     expect(press1(at(1), ',').state.notice?.text).toBe('This is the first event.');
   });
 
-  test('what changes the cluster is refused in the past, with the way back', () => {
+  test('keys that change the cluster are refused in the past, with a hint to press E', () => {
     for (const key of ['X', 'z', 'p', 'd', 'L', '+', 'K']) {
       const { state, commands } = press1(at(100), key);
       expect(commands).toEqual([]);
@@ -109,7 +109,7 @@ describe('keys', () => {
     expect(press1(run, 'X', simulated).commands).toMatchObject([{ request: { type: 'kill' } }]);
   });
 
-  test('the faults panel and the held messages go over events too, and say which one they show', () => {
+  test('the faults panel and the held messages allow stepping, and name the shown event', () => {
     const rowsOf = (state: State): string => listRows(state, seen(state, recorded)).join('\n');
     for (const [key, heading] of [
       ['B', 'No fault is in force at event'],
@@ -125,7 +125,7 @@ describe('keys', () => {
     }
   });
 
-  test('a page stays open while one steps', () => {
+  test('a page stays open while the user steps', () => {
     const { state } = press1({ ...at(100), overlay: { type: 'node' } }, '.');
     expect(state).toMatchObject({ atEvent: 101, overlay: { type: 'node' } });
   });
@@ -176,7 +176,7 @@ describe('the screen after an event', () => {
     [80, 24],
     [160, 48],
     [40, 10],
-  ])('fits %i x %i, says where one is, and marks the event', (columns, rows) => {
+  ])('fits %i x %i, and shows the number of the event', (columns, rows) => {
     for (const event of [1, 2, 60, 130, total - 5]) {
       const state = { ...stateAt(columns, rows), atEvent: event };
       const screen = pastScreenOf(state, feed, seen(state));
@@ -186,21 +186,21 @@ describe('the screen after an event', () => {
     }
   });
 
-  test('table, verdict and sentence are of that event', () => {
+  test('the cluster view and the header show the state at that event', () => {
     const decision = feed.timeline.nextMilestone(total, -1) ?? 0;
     expect(seen(at(decision)).cluster.chosenProposal).not.toBeNull();
     expect(seen(at(60)).cluster.chosenProposal).toBeNull();
     expect(headerRows(at(60), seen(at(60)), 3)[1]).toMatch(/safe +undecided/);
   });
 
-  test('the newest event of a stopped simulation is told and marked, and its keys come first', () => {
+  test('a stopped simulation shows its newest event, and lists the step keys first', () => {
     const facts = seen(run, simulated);
     expect(headerRows(run, facts, 3)[0]).toContain(`stopped at event ${total} of ${total}`);
     expect(footerRows(run, facts)[0]).toMatch(/^ \. step {2}, back/);
     expect(seen(run, running).viewedEvent).toBeNull();
   });
 
-  test('the message that an event is about is on the screen, however long it was under way', () => {
+  test('the message that the event received is visible, however long it was in flight', () => {
     for (let event = 100; event < total; event += 9) {
       const { record, messages } = feed.timeline.momentAt(event);
       if (record?.kind !== 'step' || record.cause === null || record.cause.from === record.node) continue;
@@ -216,7 +216,7 @@ describe('the screen after an event', () => {
     }
   });
 
-  test('what is no line of the log is marked there all the same', () => {
+  test('an event without a log line is still shown in the log pane', () => {
     for (let event = 1; event < 200; event++) {
       const { viewedEvent } = seen(at(event));
       expect(viewedEvent?.text).not.toBe('');
@@ -229,7 +229,7 @@ describe('the screen after an event', () => {
   });
 });
 
-describe('why', () => {
+describe('the page that explains a decision (y)', () => {
   const open = (state: State, change: Partial<RunFacts> = {}): State => press1(state, 'y', change).state;
   const page = (state: State) => currentPage(state, seen(state));
 
@@ -241,12 +241,12 @@ describe('why', () => {
     );
   });
 
-  test('one that has not decided yet has none', () => {
+  test('a node that has not decided yet has no certificate', () => {
     expect(open(at(60)).notice?.text).toBe('p0 has not decided yet at this event.');
     expect(open({ ...run, selected: null }).notice?.text).toBe('No node is selected.');
   });
 
-  test('in the past it tells no more than was known', () => {
+  test('in the past it names the event, and lists the nodes that knew the decision', () => {
     const last = open(at(total - 1));
     const knowers = (state: State): number => page(state)?.lines?.filter((line) => line.includes('told')).length ?? 0;
     expect(page(last)?.title).toContain(`as of event ${total - 1}`);
@@ -256,7 +256,7 @@ describe('why', () => {
   test.each([
     [60, false],
     [80, true],
-  ])('of two values both are told, at %i columns beside each other: %s', (columns, isBeside) => {
+  ])('it explains both of two decided values; side by side at %i columns: %s', (columns, isBeside) => {
     const broken = feedOf([...feed.timeline.recordsUntil(total)].map(decidesAnother));
     const past = new PastView(broken);
     const state: State = { ...stateAt(columns, 48), overlay: { type: 'violation', index: 0 } };
@@ -281,7 +281,7 @@ describe('why', () => {
   });
 });
 
-/** The learner l6 takes another value for decided. */
+/** Changes the value that the learner l6 decides. */
 function decidesAnother(record: TraceRecord): TraceRecord {
   if (record.kind !== 'step' || record.node !== 6) return record;
   const effects = record.effects.map((effect) =>

@@ -13,7 +13,7 @@ function Broken(): never {
   throw new Error('broken on purpose');
 }
 
-/** As it is shown: what Ink draws, with the painted rows in their place. */
+/** Returns the screen as the user sees it: the frame from Ink with the painted rows inserted. */
 function screenAt(state: State, feed: RecordFeed): readonly string[] {
   const [facts, canvas] = [factsOf(feed), new ScreenCanvas()];
   const panes = createLivePanes(feed.eventLog, feed.messages, feed.turns);
@@ -41,7 +41,7 @@ describe('the dashboard', () => {
   });
 
   test.each(['?', 'enter', 'i', 'u', 'B', 'h', 'B enter', 'h :'])(
-    '%s opens a page of exactly the screen',
+    '%s opens a page that fills the screen exactly',
     async (keys) => {
       const feed = await feedAt('run2', 12_000);
       const selected = feed.cluster.leader;
@@ -50,7 +50,7 @@ describe('the dashboard', () => {
     },
   );
 
-  test('too small says the size and the size needed', async () => {
+  test('shows the actual and the needed size if the terminal is too small', async () => {
     const feed = await feedAt('run', 0);
     const draw = (columns: number, rows: number): string => screenAt(stateAt(columns, rows), feed).join('\n');
     expect(draw(38, 30)).toBe('Too small: 38x30, needs 40x10.');
@@ -59,7 +59,7 @@ describe('the dashboard', () => {
 });
 
 describe('an error in a component', () => {
-  test('reaches the edge', () => {
+  test('reaches the error boundary', () => {
     const errors: unknown[] = [];
     const sink = createFrameSink({ columns: 80, rows: 24 }, () => {});
     const ink = render(
@@ -74,7 +74,7 @@ describe('an error in a component', () => {
 });
 
 describe('the frame sink', () => {
-  test('takes whole frames and drops what Ink says about the cursor', () => {
+  test("passes on whole frames, and drops Ink's cursor sequences", () => {
     const frames: (readonly string[])[] = [];
     const sink = createFrameSink({ columns: 80, rows: 24 }, (frame) => frames.push(frame));
     const ink = render(<Text>{'one\ntwo'}</Text>, { stdout: sink, debug: true, patchConsole: false });

@@ -56,7 +56,7 @@ function press(store: Store, ...names: readonly string[]): Store {
   return store;
 }
 
-/** What stands between header and footer, without colours. */
+/** Returns the rows of the live panes, without colours. */
 function paneOf(store: Store): readonly string[] {
   const { panes, state, facts } = store;
   updatePanes(panes, state, facts);
@@ -64,7 +64,7 @@ function paneOf(store: Store): readonly string[] {
   return live.map((row) => row.replace(stylePattern, ''));
 }
 
-describe.each(['run2', 'replicas', 'multicast'])('of %s', (name) => {
+describe.each(['run2', 'replicas', 'multicast'])('the diagram of %s', (name) => {
   const { run, records } = runOf(name);
 
   test('the dashboard draws what export prints', () => {
@@ -104,7 +104,7 @@ describe.each(['run2', 'replicas', 'multicast'])('of %s', (name) => {
 describe('keys on the diagram', () => {
   const { records } = runOf('run2');
 
-  test('lead from a row to its event, to why its decree was decided, and back', () => {
+  test('lead from a row to its event, to the explanation of its decree, and back', () => {
     const store = press(open(records, 120, 40), '5', 'k', 'k', 'k');
     const row = store.facts.selectedRow?.row ?? expect.fail('no row is chosen');
     expect(paneOf(store).join('\n')).toContain(`Event ${row.event} `);
@@ -118,14 +118,14 @@ describe('keys on the diagram', () => {
     expect(paneOf(store)[0]).toContain('[Log]');
   });
 
-  test('tell at the cursor what the event teaches, and what became of each message', () => {
+  test('explain the event at the cursor, and show the outcome of each message', () => {
     const store = press(open(records, 120, 40), '5', '/', ...'had accepted nothing', 'enter', 'n');
     const text = paneOf(store).join(' ').replaceAll(/ +/g, ' ');
     expect(text).toMatch(/promises ballot 1\.p2 to p2: from now on a\d must reject all lower ballots/);
     expect(text).toMatch(/promise 1\.p2 to p2 (?:after \d\.\d ms|\(lost\))/);
   });
 
-  test('stand still while the run goes on, and follow it again', () => {
+  test('pause the diagram when a row is selected, and G follows the run again', () => {
     const store = press(open(records, 80, 24), '5', 'k');
     const before = paneOf(store).slice(2, 8);
     expect(paneOf(store)[0]).toContain('paused');
@@ -151,12 +151,12 @@ describe('keys on the diagram', () => {
     expect(all.every((row) => fits.test(row))).toBe(false);
   });
 
-  test('say that nothing fits a filter, and what shows all again', () => {
+  test('report that no row matches a filter, and how to clear it', () => {
     const store = press(open(records, 80, 24), '5', 'f', ...'decree 7', 'enter');
     expect(paneOf(store).join('')).toContain('no row contains "decree 7"; Esc clears the filter');
   });
 
-  test('open the columns of many as far as there is room, and refuse where there is no diagram', () => {
+  test('expand grouped columns as far as they fit, and refuse this without a diagram', () => {
     const heads = (width: number): string => paneOf(press(open(records, width, 24), '5', 'O'))[1] ?? '';
     expect(heads(80)).toMatch(/c\.\. .*l6 +l7 +l8 +l9 +l10/);
     expect(heads(160)).toMatch(/c11 +c12 .*l10/);
@@ -164,7 +164,7 @@ describe('keys on the diagram', () => {
   });
 });
 
-test('what came too fast to be drawn is drawn once nothing comes for a second', () => {
+test('events that arrived too fast to draw are drawn once the run is quiet', () => {
   const { records } = runOf('replicas');
   const shown = paneOf(press(open(records, 120, 400), '5'));
   const store = press(open(records.slice(0, 50), 120, 400, 'live'), '5');
@@ -188,7 +188,7 @@ test('what came too fast to be drawn is drawn once nothing comes for a second', 
   expect(paneOf(store).slice(1)).toEqual(shown.slice(1));
 });
 
-test('steps and moments begin at the row that is selected', () => {
+test('the keys for steps and milestones start from the selected row', () => {
   const { records } = runOf('run2');
   const at = (...keys: readonly string[]) => press(open(records, 120, 36), '5', 'g', ...keys).state.atEvent;
   const { facts } = press(open(records, 120, 36), '5', 'g');

@@ -1,4 +1,4 @@
-/** The way from a verdict to its moment, with the facts that the store computes for each past event. */
+/** Navigation from a verdict to the events that prove it, with the facts that the store computes for past events. */
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
@@ -27,7 +27,7 @@ function open(bug: string) {
 
 const bugs = ['proposes-own-value', 'proposes-over-reports'];
 
-test.each(bugs)('n and N walk through all violations of %s, with one count', (bug) => {
+test.each(bugs)('n and N visit all violations of %s, and their count stays the same', (bug) => {
   const { store, press, violations } = open(bug);
   expect(violations.length).toBeGreaterThan(1);
   press('v', 'enter');
@@ -47,7 +47,7 @@ test.each(bugs)('no violation of %s is listed twice', (bug) => {
   expect(new Set(violations.map((each) => JSON.stringify(each))).size).toBe(violations.length);
 });
 
-test.each(bugs)('y shows both values of the violated decree of %s, on its page and in each evidence', (bug) => {
+test.each(bugs)('y shows both values of the violated decree of %s, from its page and its evidence', (bug) => {
   const { store, press, violations } = open(bug);
   const explained = { decree: 0, certificates: { length: 2 } };
   press('v', 'y');
@@ -57,7 +57,7 @@ test.each(bugs)('y shows both values of the violated decree of %s, on its page a
   expect(store.facts.decisionReasons).toMatchObject(explained);
 });
 
-test.each(bugs)('the evidence of %s has every vote of both quorums, marks in its text, and no other node', (bug) => {
+test.each(bugs)('the evidence of %s shows all votes of both quorums, marked, and no other node', (bug) => {
   const { feed, store, press, screen, violations } = open(bug);
   press('v', 'enter');
   const { proof = [], senders = [], nodes = [] } = store.state.evidence?.steps[0]?.evidence ?? {};

@@ -8,7 +8,7 @@ import { createClusterView } from '../../src/views/cluster-view.js';
 import type { Fault, FaultEffect, LinkFault, AffectedLinks } from '../../src/views/faults/fault.js';
 import { TraceScript } from '../checker/trace-script.js';
 
-/** p0 p1, a2 a3 a4, l5, c6. */
+/** A cluster of p0 p1, a2 a3 a4, l5 and c6. */
 const cluster = createClusterView();
 for (const record of new TraceScript().records) cluster.fold(record);
 export const names = [...cluster.nodes.values()];
@@ -32,7 +32,9 @@ const harm: fc.Arbitrary<FaultEffect> = fc.oneof(
   fc.integer({ min: 1, max: 5_000 }).map((ms) => ({ kind: 'delay' as const, minMs: ms, maxMs: ms })),
   fc.constant({ kind: 'hold' as const }),
 );
-/** Without those of logs and broadcasts, which people call by the same names: a command knows which protocol runs. */
+/**
+ * Omits the message types that are shown under another name, such as slot-prepare. Parsing those needs the protocol.
+ */
 const named = messageTypes.filter((type) => messageName(type) === type);
 const types = fc.option(fc.subarray(named, { minLength: 1 }));
 export const linkFault: fc.Arbitrary<LinkFault> = fc.record({

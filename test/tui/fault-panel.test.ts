@@ -24,7 +24,7 @@ const pointedAt = (run: FaultyRun): string =>
     ?.trim() ?? '';
 
 describe('the panel', () => {
-  test('begins with what is in force, in plain words, beside the words of the command', () => {
+  test('first lists the active faults, each as a sentence and as a command', () => {
     const run = new FaultyRun();
     run
       .command('loss 20%')
@@ -39,7 +39,7 @@ describe('the panel', () => {
     expect(text).toMatch(/a2 has a lying disk now: it confirms writes, but loses them in a crash/);
   });
 
-  test('x takes the chosen fault away and stays where it was', () => {
+  test('x removes the selected fault, and the cursor keeps its position', () => {
     const run = new FaultyRun();
     run.command('loss 20%').command('reorder 30%').command('delay 80ms').press('B', 'j', 'x');
     expect(run.notice).toBe('Removed: 30 % of messages on all links are overtaken by later ones.');
@@ -49,7 +49,7 @@ describe('the panel', () => {
     expect(run.press('x').notice).toBe('Only a fault that is in force can be removed. Select one in the upper list.');
   });
 
-  test('the choice stays on its line where another comes before it', () => {
+  test('the selection stays on its entry when another entry is inserted above it', () => {
     const run = new FaultyRun();
     run.press('B', 'G');
     expect(pointedAt(run)).toBe('heal everything');
@@ -59,7 +59,7 @@ describe('the panel', () => {
     expect(run.rules).toEqual([]);
   });
 
-  test('Enter on a fault in force asks for it with its own words and replaces it', () => {
+  test('Enter on an active fault opens its command for editing, and replaces the fault', () => {
     const run = new FaultyRun();
     run.command('cut p0 -> a3').press('B', 'enter');
     expect(run.state.overlay).toMatchObject({ type: 'input', text: 'cut p0 -> a3' });
@@ -68,14 +68,14 @@ describe('the panel', () => {
     expect(run.state.overlay?.type).toBe('faults');
   });
 
-  test('a planned crash that is changed to another node leaves the first', () => {
+  test('editing a planned crash to another node removes it from the first node', () => {
     const run = new FaultyRun();
     run.command('crash a3 torn accept').press('B', 'enter', 'ctrl-u').type('crash a4 torn accept').press('enter');
     expect(textOf(run)).toMatch(/In force now\n.*a4 will crash/);
     expect(textOf(run)).not.toContain('a3 will crash');
   });
 
-  test('what is not understood stays in the line, with a sentence below; Esc leads back to the panel', () => {
+  test('an invalid command stays in the input line with an error, and Esc returns to the panel', () => {
     const run = new FaultyRun();
     run.press('B', 'enter', 'ctrl-u').type('loss 20').press('enter');
     expect(run.state.overlay).toMatchObject({ type: 'input', text: 'loss 20' });
@@ -85,13 +85,13 @@ describe('the panel', () => {
   });
 });
 
-describe('the panel offers', () => {
-  test('the example of every kind follows the selected node and would work', () => {
+describe('the list of faults to add', () => {
+  test('each example uses the selected node and can be parsed', () => {
     const run = new FaultyRun();
     for (const node of nodesOf(run.facts)) {
       for (const kind of faultKinds) {
         const example = faultCommandExample(kind, node.node, run.facts);
-        if (example.startsWith('wipe')) continue; // A command about processes, not one of these.
+        if (example.startsWith('wipe')) continue; // A process command, which parseFaultCommand does not handle.
         expect({ example, read: parseFaultCommand(example, run.state, run.facts, null)?.ok }).toEqual({
           example,
           read: true,
@@ -105,7 +105,7 @@ describe('the panel offers', () => {
     expect(examples[0]).toBe('loss 20% p0 -> a3');
   });
 
-  test.each(['run2', 'replicas', 'multicast'])('no example that a run of %s would refuse', async (preset) => {
+  test.each(['run2', 'replicas', 'multicast'])('a run of %s accepts every example', async (preset) => {
     const facts = factsOf(await feedAt(preset, 3_000));
     const configuration = facts.cluster.preset?.configuration ?? expect.fail('no run');
     for (const node of nodesOf(facts)) {
@@ -128,11 +128,11 @@ describe('the panel offers', () => {
     }
   });
 
-  test('each kind is a row that is not cut at 80 columns', () => {
+  test('no row is truncated at 80 columns', () => {
     expect(textOf(new FaultyRun().press('B'))).not.toContain('…');
   });
 
-  test('fits and keeps the chosen line in sight, at every size and in every place', () => {
+  test('fits and keeps the selected line visible, at every size and cursor position', () => {
     const run = new FaultyRun();
     run.command('burst 5% acceptors -> learners').command('cut p0 -> a3').command('crash a4 torn accept').press('B');
     const count = faultItems(run.facts).length;
@@ -152,7 +152,7 @@ describe('the panel offers', () => {
     }
   });
 
-  test.each(['recorded', 'watching'])('opens on a %s run, and says there why nothing can be changed', (how) => {
+  test.each(['recorded', 'watching'])('opens on a %s run, and says why nothing can be changed', (how) => {
     const run = new FaultyRun();
     run.command('loss 20%').press('B');
     const facts = { ...run.facts, ...(how === 'recorded' ? { kind: 'recorded' as const } : { mayControl: false }) };
@@ -177,7 +177,7 @@ function heldRun(): { readonly run: FaultyRun; readonly keys: readonly MessageKe
 }
 
 describe('held messages', () => {
-  test('are listed in the order of arrival, with who waits for what since when', () => {
+  test('are listed in order of arrival, with sender, receiver and the time they were held', () => {
     const { run } = heldRun();
     expect(textOf(run.press('h'))).toMatch(
       /2 messages waiting[\s\S]* › p0 +→ a2 +prepare 1\.p0 +since 0\.\d+ s[\s\S]* p0 +→ a3 +prepare 1\.p0/,
@@ -186,7 +186,7 @@ describe('held messages', () => {
     expect(textOf(run.press('B'), 120)).toContain('prepare messages from p0 to a2 and a3 are held (2 waiting)');
   });
 
-  test('Enter delivers the chosen one, and a second Enter the next, before the first is gone', () => {
+  test('Enter delivers the selected one, and a second Enter the next, even before an update', () => {
     const { run, keys } = heldRun();
     run.press('h', 'enter', 'enter');
     expect(run.requests.slice(1)).toEqual([
@@ -196,7 +196,7 @@ describe('held messages', () => {
     expect(run.notice).toBe('Delivered: prepare 1.p0 from p0 to a3.');
   });
 
-  test('x drops, d holds one more, a delivers all', () => {
+  test('x drops a message, d duplicates it, and a delivers all', () => {
     const { run, keys } = heldRun();
     run.press('h', 'd', 'x');
     expect(run.requests.slice(1)).toEqual([
@@ -210,7 +210,7 @@ describe('held messages', () => {
     ]);
   });
 
-  test('one that is gone leaves the list, and without any the list says how to hold some', () => {
+  test('a lost message leaves the list, and an empty list says how to hold messages', () => {
     const { run, keys } = heldRun();
     run.press('h');
     const [first, second] = keys;
@@ -232,7 +232,7 @@ describe('held messages', () => {
   });
 });
 
-describe('faults show where they act', () => {
+describe('faults are shown at the affected nodes', () => {
   const run = new FaultyRun();
   run.command('cut p0 -> a3').command('partition p0 a2 | p1 a4').command('lie a2').command('crash a4 torn accept');
   const wide = screenOf(sized(run, 160, 48), run.feed, run.facts).join('\n');
@@ -247,7 +247,7 @@ describe('faults show where they act', () => {
     expect(wide).toMatch(row);
   });
 
-  test('the gravest one where there is room for one', () => {
+  test('only the most serious fault if the row has room for just one', () => {
     const narrow = screenOf(sized(run, 80, 24), run.feed, run.facts).join('\n');
     expect(narrow).toMatch(/a2 +acceptor\?? +up lying disk/);
     expect(narrow).toMatch(/a3 +acceptor\?? +up cut from p0/);

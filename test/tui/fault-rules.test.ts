@@ -8,7 +8,7 @@ import { linkFault } from './fault-arbitraries.js';
 
 const [p0, a3, a4] = [nodeId(0), nodeId(3), nodeId(4)];
 
-test('a fault is read back from its rules as it was written', () => {
+test('converting a fault to rules and back returns the same fault', () => {
   fc.assert(
     fc.property(linkFault, (fault) => {
       expect(faultsFromRules(withFault([], fault))).toEqual([fault]);
@@ -16,7 +16,7 @@ test('a fault is read back from its rules as it was written', () => {
   );
 });
 
-test('a fault that is taken away leaves one of another kind as it was', () => {
+test('removing a fault leaves a fault of another kind unchanged', () => {
   fc.assert(
     fc.property(linkFault, linkFault, (one, other) => {
       fc.pre(one.effect.kind !== other.effect.kind);
@@ -27,7 +27,7 @@ test('a fault that is taken away leaves one of another kind as it was', () => {
   );
 });
 
-test('the same kind on the same links is replaced, and nothing of it takes it away', () => {
+test('a fault replaces one of the same kind on the same links, and a ratio of 0 removes it', () => {
   const loss = (ratio: number): LinkFault => ({
     type: 'links',
     effect: { kind: 'loss', ratio },
@@ -40,7 +40,7 @@ test('the same kind on the same links is replaced, and nothing of it takes it aw
   expect(withoutFault(rules, loss(0.2))).toEqual(rules);
 });
 
-test('a rule that does two kinds of harm loses one of them', () => {
+test('removing one effect from a rule with two effects keeps the other', () => {
   const rule = { ...noFault, lossRatio: 0.2, delayMinMs: 10, delayMaxMs: 20 };
   const [loss, delay] = faultsFromRules([rule]);
   expect(loss).toEqual({ type: 'links', effect: { kind: 'loss', ratio: 0.2 }, affectedLinks: allLinks, types: null });
@@ -48,9 +48,9 @@ test('a rule that does two kinds of harm loses one of them', () => {
   expect(delay === undefined ? [] : withoutFault([rule], delay)).toEqual([{ ...noFault, lossRatio: 0.2 }]);
 });
 
-describe('rules are drawn together', () => {
+describe('rules are merged into one fault', () => {
   const cut = { ...noFault, lossRatio: 1 };
-  test('from and to a node', () => {
+  test('if they cover both directions of one node', () => {
     const rules = [
       { ...cut, from: a4 },
       { ...cut, to: a4 },
@@ -58,7 +58,7 @@ describe('rules are drawn together', () => {
     expect(faultsFromRules(rules).map(({ affectedLinks }) => affectedLinks)).toEqual([{ type: 'around', nodes: [a4] }]);
   });
 
-  test('only where all of these links are there', () => {
+  test('only if there is a rule for every link of that fault', () => {
     const rules = [
       { ...cut, from: p0, to: a3 },
       { ...cut, from: a3, to: p0 },

@@ -8,7 +8,7 @@ import { faultCommandText, parseFault } from '../../src/views/faults/parse-fault
 import { replaceMessageNames } from '../../src/views/message-words.js';
 import { fault, names } from './fault-arbitraries.js';
 
-test('what is written for a fault is read as that fault', () => {
+test('the command text of a fault parses to the same fault', () => {
   fc.assert(
     fc.property(fault, (known) => {
       expect(parseFault(faultCommandText(known, names), names, crashOf)).toEqual({ ok: true, value: known });
@@ -18,7 +18,7 @@ test('what is written for a fault is read as that fault', () => {
 });
 
 test.each(['log', 'broadcast'] as const)(
-  'messages of a %s have the names of the papers, and are read by them',
+  'messages of a %s are printed and parsed with the names from the papers',
   (protocol) => {
     const vote = protocol === 'log' ? 'slot-accepted' : 'broadcast-accepted';
     const hold: LinkFault = {
@@ -36,7 +36,7 @@ test.each(['log', 'broadcast'] as const)(
   },
 );
 
-test('every fault has a sentence of its own', () => {
+test('different faults have different sentences', () => {
   fc.assert(
     fc.property(fault, fault, (one, other) => {
       const differs = faultCommandText(one, names) !== faultCommandText(other, names);
@@ -45,7 +45,7 @@ test('every fault has a sentence of its own', () => {
   );
 });
 
-test('no text throws, and every refusal is a sentence', () => {
+test('parseFault never throws, and every error is a sentence', () => {
   const verbs = fc.constantFrom('loss', 'burst', 'delay', 'cut', 'hold', 'partition', 'crash', 'lie', 'reorder', '');
   const word = fc.constantFrom('p0', 'a3', '->', '|', 'of', 'promise', '20%', 'all', 'leave', '2', 'torn', 'x', '-1');
   fc.assert(
@@ -61,7 +61,7 @@ const [p0, p1, a2, a3, a4] = [0, 1, 2, 3, 4].map(nodeId);
 
 const crashOf = (): string => 'a3 before-persist accept';
 
-describe('the words', () => {
+describe('valid fault commands', () => {
   const links = (what: FaultEffect, place: AffectedLinks, kinds: LinkFault['types'] = null) => ({
     type: 'links',
     effect: what,
@@ -106,7 +106,7 @@ describe('the words', () => {
   });
 });
 
-describe('what is wrong is said in one sentence', () => {
+describe('an invalid fault command has an error message', () => {
   test.each([
     ['loss 20', 'A loss must be from 0 to 100%, such as 20% or 0.2.'],
     [
@@ -147,7 +147,7 @@ describe('what is wrong is said in one sentence', () => {
   });
 });
 
-describe('messages of hosted programs have the names that these give them', () => {
+describe('fault commands accept the message types that hosted programs define', () => {
   const guest = { lastAskedNode: null, requestCount: 0, answeredCount: 0, lastPrintedLine: '' };
   const hosted = ['n1', 'n2', 'n3'].map((label, index) => ({
     node: nodeId(index),

@@ -22,11 +22,11 @@ export class FaultyRun {
     },
   );
   state: State = stateAt(80, 24);
-  /** Of our dashboard, in order. */
+  /** The requests that this dashboard sent, in order. */
   readonly requests: SessionRequest[] = [];
-  /** Requests are taken, but their records do not come yet. */
+  /** If true, requests are accepted, but their records are delayed. */
   recordsAreLate = false;
-  /** Why every request is refused, or null. */
+  /** If not null, every request is refused with this reason. */
   refuses: string | null = null;
   #folded = 0;
   #fates = 1_000;
@@ -48,7 +48,7 @@ export class FaultyRun {
     return factsOf(this.feed);
   }
 
-  /** Keys by name; a text of several characters that is no name is typed. */
+  /** Presses keys by name. */
   press(...names: readonly string[]): this {
     for (const name of names) {
       const text = name === 'space' ? ' ' : [...name].length === 1 ? name : null;
@@ -67,24 +67,24 @@ export class FaultyRun {
     return this.press(':').type(text).press('enter');
   }
 
-  /** As somebody else's dashboard would. */
+  /** Applies a request as if another dashboard had sent it. */
   fromElsewhere(request: SessionRequest): void {
     this.#record(request);
   }
 
-  /** What became of a copy, as its receiver reports it. */
+  /** Records that the receiver held or lost a copy of a message. */
   fate(node: NodeId, message: MessageKey, fate: 'held' | 'lost'): void {
     const sequence = this.#fates++;
     this.script.records.push({ kind: 'fate', node, incarnation: 1, sequence, atMs: 500, message, fate, delayMs: 0 });
   }
 
-  /** What a key is answered on a run of which other things are known. */
+  /** Returns the notice that the key would show with the given facts. */
   refusalOf(name: string, facts: RunFacts): string {
     const action = actionForKey({ type: 'key', name, text: null }, this.state, facts);
     return action?.type === 'say' ? action.text : '';
   }
 
-  /** Of the requests whose records are late, the first one's comes. */
+  /** Delivers the record of the oldest delayed request. */
   oneRecordComes(): void {
     const request = this.#late.shift();
     if (request !== undefined) this.#record(request);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createFrameSink } from '../../src/tui/dashboard.js';
 
-test('the size of the sink is the size that the screen has now', () => {
+test('the sink reports the current size of the screen', () => {
   const screen = { columns: 80, rows: 24 };
   const sink = createFrameSink(screen, () => {});
   Object.assign(screen, { columns: 90, rows: 25 });

@@ -1,3 +1,4 @@
+/** LightSegmenter, which splits text into graphemes and skips Intl.Segmenter for simple text. */
 import { expect, test } from 'vitest';
 import { LightSegmenter } from '../../src/tui/terminal/width.js';
 
@@ -9,7 +10,7 @@ const lone = [
   ...between(0x2500, 0x25fc),
 ];
 
-test('a text falls into the same characters as with the tables of the system, whatever stands beside what', () => {
+test('LightSegmenter splits text as Intl.Segmenter does, whatever characters are adjacent', () => {
   const tables = new Intl.Segmenter();
   const partsOf = (each: Pick<LightSegmenter, 'segment'>, text: string) =>
     [...each.segment(text)].map(({ segment, index }) => `${index} ${segment}`);

@@ -56,7 +56,7 @@ function parsed(record: object): TraceRecord {
   return read.ok ? (read.record as TraceRecord) : expect.fail(read.reason);
 }
 
-test('services take no row before somebody asks them, and have their names from the start', () => {
+test('a service has a label from the start, but no row until a program sends it a message', () => {
   const view = createClusterView();
   const rowsAfter = (record: object): readonly string[] => {
     view.fold(parsed(record));
@@ -65,18 +65,18 @@ test('services take no row before somebody asks them, and have their names from 
   expect(rowsAfter({ ...run, node: null, sequence: 0 })).toEqual(['n0', 'n1', 'c1']);
   expect([...view.nodes.values()].map(({ label }) => label)).toContain('lin-tso');
   expect(rowsAfter(asked)).toEqual(['n0', 'n1', 'c1', 'lin-kv']);
-  // What never arrives is somebody's question, too.
+  // A lost message to a service also counts.
   expect(rowsAfter(lost)).toEqual(['n0', 'n1', 'c1', 'lin-kv', 'seq-kv']);
 });
 
-test('nor a column of an exported diagram', () => {
+test('an unused service has no column in an exported diagram', () => {
   const records = [{ ...run, node: null, sequence: 0 }, asks, asked].map(parsed);
   const selection = { fromMs: 0, toMs: 1_000, nodes: null };
   const text = textDiagramOf(records[0] as RunStartRecord, records, selection, { width: 160, level: 'debug' });
   expect(text.split('\n')[0]?.trim().split(/\s+/)).toEqual(['time', 'c1', 'n0', 'n1', 'lin-kv']);
 });
 
-test('only programs that run are asked to be killed, and the diagram offers what there is', () => {
+test("K counts only running programs, and the diagram's hints fit a hosted run", () => {
   const start = {
     kind: 'process',
     node: null,

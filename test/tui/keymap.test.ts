@@ -19,22 +19,22 @@ const innermostScopes: readonly KeyScope[] = [
   'friends',
 ];
 
-/** Keys with two meanings where these bindings hold together. */
+/** Returns the keys that have more than one binding in `table`. */
 function doubled(table: readonly KeyBinding[]): readonly string[] {
   const keys = table.flatMap((binding) => binding.keys);
   return keys.filter((key, index) => keys.indexOf(key) !== index);
 }
 
 describe('the table of keys', () => {
-  test.each(innermostScopes)('no key means two things in %s', (scope) => {
+  test.each(innermostScopes)('no key has two bindings in %s', (scope) => {
     expect(doubled(bindingsInScopes(['everywhere', scope]))).toEqual([]);
   });
 
-  test.each(['in-flight', 'friends'] as const)('nor at the table, in the list of %s', (scope) => {
+  test.each(['in-flight', 'friends'] as const)('no key has two bindings in the playground list %s', (scope) => {
     expect(doubled(bindingsInScopes(['everywhere', 'play', scope]))).toEqual([]);
   });
 
-  test('nor on the page of a node, which has the keys of pages and of nodes', () => {
+  test('no key has two bindings on the page of a node, which combines two scopes', () => {
     expect(doubled(bindingsInScopes(['everywhere', 'pages', 'node']))).toEqual([]);
   });
 
@@ -47,15 +47,15 @@ describe('the table of keys', () => {
     expect(bindingsInScopes(['run']).find(({ keys }) => keys.includes('k'))?.label).toBe('one line up');
   });
 
-  test('Esc quits nowhere', () => {
+  test('Esc never quits', () => {
     for (const scope of innermostScopes.filter((each) => !['node', 'in-flight', 'friends'].includes(each))) {
       const esc = bindingsInScopes([scope]).find(({ keys }) => keys.includes('esc'));
       expect(esc?.label).toMatch(/^(?:close .*never quits|no)$/);
     }
   });
 
-  /** A key that loses its meaning in one place, or gets another, changes this table: `vitest -u` writes it anew. */
-  test('each place gives each of its keys the meaning that is written down', async () => {
+  /** Any change to a binding changes the golden file. `vitest -u` rewrites it. */
+  test('the bindings of each scope match the golden file', async () => {
     const lines = innermostScopes.flatMap((scope) =>
       bindingsInScopes(['everywhere', scope]).flatMap(({ keys, label }) =>
         keys.map((key) => `${scope.padEnd(10)}${key.padEnd(11)}${label ?? 'a key of version 0.1.0'}`),
@@ -133,7 +133,7 @@ describe('the help', () => {
   test.each([
     ...['decree', 'ballot', 'promise', 'accept', 'quorum', 'majority', 'pre-empted', 'chosen', 'decided', 'learner'],
     ...['leader', 'slot', 'lag', 'no-op', 'incarnation', 'certificate', 'p2a', 'replica', 'follower'],
-  ])('explains %s in two sentences, and says where it is seen', (word) => {
+  ])('explains %s in two sentences, and says where to see it', (word) => {
     const [line] = helpLines(word).filter(({ keys }) => keys.split(/,? /).includes(word));
     expect(line?.text).toMatch(/^(?:(?:[^.]|\.\w)+\. ){2}Where to see it: [^.]+\.$/);
   });
@@ -142,7 +142,7 @@ describe('the help', () => {
     expect(helpLines('arrow', screen).map(({ keys }) => keys)).toEqual(expect.arrayContaining(['● ►', '▷ ✕']));
   });
 
-  test('begins with the words for whoever is at home, with the keys for all others', () => {
+  test('begins with the glossary on the home screen, but not in a run', () => {
     expect(helpLines('', 'home')[0]?.text).toBe('Words of Paxos');
     expect(helpLines('')[0]?.text).not.toBe('Words of Paxos');
   });

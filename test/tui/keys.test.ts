@@ -17,7 +17,7 @@ test('three keys that arrive as one input are three keys', () => {
   expect(names('jjX')).toEqual(['j', 'j', 'X']);
 });
 
-test('controls among fast typing keep their meaning', () => {
+test('control characters within fast typing are recognised', () => {
   expect(names('9\u007f8 \r\t\u0013')).toEqual(['9', 'backspace', '8', 'space', 'enter', 'tab', 'ctrl-s']);
 });
 
@@ -47,7 +47,7 @@ test.each([
   for (let at = 1; at < text.length; at++) expect(names(text.slice(0, at), text.slice(at))).toEqual([name]);
 });
 
-describe('an escape sequence that nobody knows is no key', () => {
+describe('an unknown escape sequence produces no key', () => {
   test.each([
     '\u001b[31m',
     '\u001b[25;5~',
@@ -79,7 +79,7 @@ describe('an escape sequence that nobody knows is no key', () => {
     }
   });
 
-  test('nor does one without an end take the keys that come later', () => {
+  test('an unfinished sequence does not swallow later keys', () => {
     const reader = createKeyReader();
     expect(reader.read('\u001b]11;rgb')).toEqual([]);
     expect(reader.flushAfterMs).toBe(500);
@@ -94,14 +94,14 @@ describe('an escape sequence that nobody knows is no key', () => {
   });
 });
 
-test('Esc is told by the silence behind it, and comes through before a sequence', () => {
+test('Esc is recognised if no input follows it, or if an escape sequence follows it', () => {
   expect(names('\u001b')).toEqual(['esc']);
   expect(names('\u001b\u001b')).toEqual(['esc', 'esc']);
   expect(names('\u001b\u001b[A')).toEqual(['esc', 'up']);
   expect(names('\u001b\u001b[200~X\u001b[201~')).toEqual(['esc', 'paste X']);
 });
 
-test('a paste whose end never comes ends after a silence, and at once with ctrl-c', () => {
+test('an unfinished paste ends after a timeout, or at once with ctrl-c', () => {
   const reader = createKeyReader();
   expect(reader.read('\u001b[200~some')).toEqual([]);
   expect(reader.read('thing\u001b[20')).toEqual([]);
@@ -113,7 +113,7 @@ test('a paste whose end never comes ends after a silence, and at once with ctrl-
   ]);
 });
 
-test('a far click of an old terminal is a click or nothing, and never a key', () => {
+test('a mouse report in the legacy encoding gives a mouse event or nothing, never a key', () => {
   const told = (...codes: readonly number[]): string => `\u001b[M${String.fromCharCode(...codes)}`;
   expect(names(told(32, 88, 40), 'j')).toEqual(['click 55 7', 'j']);
   expect(names(told(96, 33, 33), told(97, 33, 33), told(35, 88, 88))).toEqual(['wheel-up 0 0', 'wheel-down 0 0']);

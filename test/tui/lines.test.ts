@@ -42,7 +42,7 @@ function rowsOf(store: Store): readonly string[] {
   return paintLivePanes(panes, state, facts, currentLayout(state, facts), unicodeGlyphs);
 }
 
-/** The row at the cursor of the log, as far as it tells one line from another. */
+/** Returns true if the selected log line is visible, or if there is no selection and the log follows the run. */
 function isInSight(store: Store): boolean {
   const { chosen } = store.panes.eventLog;
   if (chosen === null) return store.state.eventLog.follow;
@@ -56,7 +56,7 @@ const pageText = ({ state, facts }: Store): string => {
 };
 
 describe('Enter', () => {
-  test('shows a line of the log whole, and then the screen as it was', () => {
+  test('opens a log line in full, and a second Enter goes to its event', () => {
     const store = press(open(80, 24), '2', '/', ...'is decided', 'enter', 'enter');
     const { expandedLine } = store.facts;
     if (expandedLine?.type !== 'eventLog') return expect.fail('no line is open');
@@ -65,7 +65,7 @@ describe('Enter', () => {
     expect(press(store, 'enter').state).toMatchObject({ atEvent: expandedLine.event, overlay: null });
   });
 
-  test('shows a message whole, with what happened to it; Up goes on to the one before', () => {
+  test('opens a message in full with its outcome, and Up goes to the previous message', () => {
     const store = press(open(120, 36), '3', 'f', ...'promise', 'enter', 'enter');
     expect(pageText(store)).toMatch(
       /from, to +a\d to p\d\nmessage +promise \d\.p\d.*\noutcome +delivered after [\d.]+ ms/,
@@ -77,14 +77,14 @@ describe('Enter', () => {
   });
 });
 
-test('messages of a log have the names of the papers, and are found by those of recordings, too', async () => {
+test('log messages have the names from the papers, and the filter also accepts recorded names', async () => {
   const store = press(open(120, 36, await feedAt('replicas', 20_000)), '3', 'f', ...'p2a', 'enter', 'enter');
   expect(rowsOf(store).join('\n')).toMatch(/r0→ r1 +accept +1\.r0 +slot \d/);
   expect(pageText(store)).toMatch(/^message +accept 1\.r0 slot \d.*; "p2a" in recordings$/m);
 });
 
-describe('of the pane in focus alone', () => {
-  test('is what f and / look for', () => {
+describe('keys that act only on the focused pane', () => {
+  test('f sets the filter of that pane, and Esc clears it', () => {
     const store = press(open(160, 48), '3', 'f', ...'rejected', 'enter', '2', 'f', ...'a4 ', 'enter');
     expect(store.state).toMatchObject({ eventLog: { filter: 'a4' }, messages: { filter: 'rejected' } });
     updatePanes(store.panes, store.state, store.facts);
@@ -95,7 +95,7 @@ describe('of the pane in focus alone', () => {
     expect(press(store, 'esc').state).toMatchObject({ eventLog: { filter: '' }, messages: { filter: 'rejected' } });
   });
 
-  test('is where n goes on, and w wraps', () => {
+  test('/ and n search that pane, and w toggles its wrapping', () => {
     const store = press(open(160, 48), '3', '/', ...'promise', 'enter');
     const first = store.panes.messages.chosen;
     press(store, 'n');
@@ -111,7 +111,7 @@ test.each([
   [80, 24],
   [120, 36],
   [160, 48],
-])('the cursor of a wrapped log is always in sight at %i x %i', (columns, rows) => {
+])('the cursor of a wrapped log is always visible at %i x %i', (columns, rows) => {
   const store = press(open(columns, rows), '2');
   for (const key of ['k', 'k', 'page-up', 'k', 'page-down', 'g', 'j', 'j', 'j', 'page-down']) {
     press(store, key);
@@ -124,7 +124,7 @@ describe('the mouse', () => {
     store.handleKeyPresses([{ type: 'mouse', mouseAction, row, column }]);
     return store;
   };
-  /** Where on the screen a row of the panes holds that, and its place in the row. */
+  /** Returns the screen row and column of the first match of `text` in the panes. */
   const placeOf = (store: Store, text: RegExp): { readonly row: number; readonly column: number } => {
     const { state, facts } = store;
     const layout = currentLayout(state, facts);
@@ -136,7 +136,7 @@ describe('the mouse', () => {
     return { row: above + row, column: rows[row]?.search(text) ?? 0 };
   };
 
-  test('means nothing before M, so that the terminal can select text', () => {
+  test('is ignored until M is pressed, so that the terminal can select text', () => {
     const store = open(120, 36);
     const before = store.state;
     expect(mouse(mouse(store, 'click', 8), 'wheel-up', 30).state).toEqual(before);
@@ -146,7 +146,7 @@ describe('the mouse', () => {
     [80, 24],
     [120, 36],
     [160, 48],
-  ])('chooses what it points at, and a second click opens it, at %i x %i', (columns, rows) => {
+  ])('selects the clicked item, and a second click opens it, at %i x %i', (columns, rows) => {
     const store = press(open(columns, rows), 'M');
     const pointed = /\d\.\d{3} [aplc]\d+ +\S+ \S+ \S+/;
     const place = placeOf(store, pointed);
@@ -162,7 +162,7 @@ describe('the mouse', () => {
     expect(mouse(store, 'click', headerRows + 2).state.overlay).toEqual({ type: 'node' });
   });
 
-  test('leaves a row of the diagram where it was clicked, though the row is explained below', () => {
+  test('does not move a clicked diagram row, although its explanation opens below', () => {
     const store = press(open(120, 36), '5', 'M');
     const before = rowsOf(store);
     const { row } = placeOf(store, /prepares/);
@@ -185,7 +185,7 @@ describe('the mouse', () => {
     expect(store.state.overlay).toMatchObject({ type: 'slot', slot: 0 });
   });
 
-  test('scrolls the pane below it, without a cursor', () => {
+  test('scrolls the pane under the pointer, without selecting a line', () => {
     const store = press(open(120, 36), 'M');
     const { row } = placeOf(store, /\d\.\d{3} [aplc]\d+ /);
     mouse(store, 'wheel-up', row, 110);
@@ -202,7 +202,7 @@ describe('the list of slots', () => {
     for (let slot = begin; slot < end; slot++) script.votes(r0, '1.0', slot, batch(slot + 1, `put k${slot} 1`));
   };
 
-  test('follows the newest slot, stands still once one is chosen, and follows again', () => {
+  test('follows the newest slot, pauses while a slot is selected, and follows again on G', () => {
     decide(0, 60);
     const shown = feedOf(script.records);
     const store = press(open(80, 24, shown), '4', 'k', 'k');

@@ -44,7 +44,7 @@ describe('why a slot was decided', () => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);
   });
 
-  test('y on an open slot, and where no steps are told, says why not', () => {
+  test('y explains a chosen slot, but refuses an open slot and a trace without steps', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.votes(r0, '1.0', 0, batch(1, 'put x 1'));
@@ -66,7 +66,7 @@ describe('why a slot was decided', () => {
   });
 });
 
-test('a slot that is held in a snapshot alone is no hole', () => {
+test('a slot that exists only in a snapshot is shown as decided, not as a hole', () => {
   const script = new LogScript();
   script.acts(r0, { type: 'snapshot', decree: slotOf(3), digest: 1, history: 2, installed: true });
   script.votes(r0, '1.0', 4, batch(1, 'put x 1'));
@@ -81,7 +81,7 @@ test('a slot that is held in a snapshot alone is no hole', () => {
   );
 });
 
-test('a log that people started and nobody of which was found is not called safe', () => {
+test('a manually started log is not called safe before any replica has reported', () => {
   const script = new LogScript();
   script.records.splice(1);
   for (const node of [r0, r1, r2]) script.process(node, { type: 'not-reporting', how: 'not yet' });
@@ -101,7 +101,7 @@ test('a log that people started and nobody of which was found is not called safe
   expect(sentence).toContain('no replica has reported to this dashboard yet');
 });
 
-test('what a trace level cannot show is called not checked', () => {
+test('properties that the trace level cannot show are listed as not checked', () => {
   const pageAt = (trace: TraceLevel): string => {
     const [run, ...others] = LogScript.whole().records;
     if (run?.kind !== 'run') expect.fail('a trace without its run');

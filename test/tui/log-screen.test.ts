@@ -20,11 +20,11 @@ const facts = factsOf(whole);
 const textOf = (state: State, feed = whole): string =>
   screenOf(state, feed, factsOf(feed)).join('\n').replace(stylePattern, '');
 
-/** Types into the prompt that is open. */
+/** Types into the open input line. */
 const typed = (state: State, text: string): State =>
   press(state, facts, ...[...text].map((character) => (character === ' ' ? 'space' : character))).state;
 
-/** What Enter makes of an operation: the request, or the sentence that says why not. */
+/** Proposes an operation with p. Returns the request, or the error message. */
 function proposed(text: string, state: State = stateAt(100, 30)): unknown {
   const { state: after, commands } = press(typed(press(state, facts, 'p').state, text), facts, 'enter');
   const [command] = commands;
@@ -32,7 +32,7 @@ function proposed(text: string, state: State = stateAt(100, 30)): unknown {
   return after.overlay?.type === 'input' ? after.overlay.problem : null;
 }
 
-/** The same behind `:`. */
+/** Like `proposed`, but types the text as a `:` command. */
 function commanded(text: string): unknown {
   const { state: after, commands } = press(typed(press(stateAt(100, 30), facts, ':').state, text), facts, 'enter');
   const [command] = commands;
@@ -41,12 +41,12 @@ function commanded(text: string): unknown {
 }
 
 describe('a screen of a log', () => {
-  test('has exactly its rows and never a row that is too wide', () => {
+  test('has the exact number of rows, and no row that is too wide', () => {
     const keys = [[], ['4'], ['4', 'k', 'k'], ['4', 'f', 'z', 'enter'], ['p'], ['tab', 'tab'], ['b']];
     expect(misfitsOf(whole, nodeId(1), keys)).toEqual([]);
   });
 
-  test('marks the leader by a letter and a word, and says what each replica has', () => {
+  test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
     expect(text).toContain('r1 leads at 2.r1');
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5 +5$/m);
@@ -56,7 +56,7 @@ describe('a screen of a log', () => {
     expect(textOf(stateAt(160, 48))).toMatch(/r1 leads at 2\.r1 +6 slots decided .*new members from slot 13 on/);
   });
 
-  test('says of a replica that joins with an empty log that it has executed nothing', () => {
+  test('shows no applied slot for a replica that starts from an empty snapshot', () => {
     const script = new LogScript();
     const recovered = [{ type: 'log-snapshot', slot: slotOf(0), digest: 1, text: '' }] as const;
     const boot = { type: 'boot', incarnation: 2, canVote: true, session: 1, recovered, disk: '0'.repeat(16) } as const;
@@ -64,7 +64,7 @@ describe('a screen of a log', () => {
     expect(feedOf(script.records).cluster.nodes.get(r0)?.replica?.lastAppliedSlot).toBeNull();
   });
 
-  test('names no highest throughput below the one of this moment', () => {
+  test('never shows a peak throughput below the current one', () => {
     const recent = { operationsPerSecond: 145, slotsPerSecond: 30, p50Us: 20_000, p99Us: 30_000 };
     const slow = { second: 2, answered: 6, decidedSlots: 4, p50Us: 20_000, p99Us: 20_000 };
     const traffic = {
@@ -80,14 +80,14 @@ describe('a screen of a log', () => {
     expect(rows).toMatch(/145 operations\/s .* most 145\/s/);
   });
 
-  test('says so where nobody leads', () => {
+  test('shows that there is no leader after the leader exits', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.exits(r0);
     expect(textOf(stateAt(80, 24), feedOf(script.records))).toContain('nobody leads');
   });
 
-  test('shows scouting, catching up and waiting as states', () => {
+  test('shows scouting and catching up as states', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.decides('1.0', 0, batch(1, 'put x 1'), [r0, r1], [r1]);
@@ -104,7 +104,7 @@ describe('the slot view', () => {
   const open = (columns: number, rows: number, ...keys: string[]): State =>
     press(stateAt(columns, rows), facts, '4', ...keys).state;
 
-  test('has a row a slot: ballot, command, who accepted, decided or not, who executed', () => {
+  test('has a row for each slot with its ballot, command, voters, state and who applied it', () => {
     const text = textOf(open(120, 40));
     expect(text).toMatch(/slot ballot +command +acc/);
     const wide = textOf(open(160, 48));
@@ -114,7 +114,7 @@ describe('the slot view', () => {
     expect(wide).toMatch(/ 5 2\.r1 +c4 members add 3:3333… .*snapshot r1 +r1 r2 +decided/);
   });
 
-  test('shows a hole, and what a quorum accepted without anybody knowing', () => {
+  test('shows a hole, and a value that is chosen although no node knows it', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     for (const voter of [r0, r2]) script.votes(voter, '1.0', 0, batch(1, 'put x 1'));
@@ -125,7 +125,7 @@ describe('the slot view', () => {
     expect(text).toMatch(/ 2 1\.r0 +put y 1 +r2 +accepted/);
   });
 
-  test('is left by its own key and by that of the log', () => {
+  test('is closed by its own key and by the key of the event log', () => {
     expect(textOf(open(80, 24))).toContain('[Slots]');
     expect(textOf(open(80, 24, '4'))).toContain('[Log]');
     expect(textOf(open(80, 24, '2'))).toContain('[Log]');
@@ -148,13 +148,13 @@ describe('the slot view', () => {
     expect(text).toContain('quorums     2 for phase 1, 2 for phase 2');
   });
 
-  test('is refused where single decrees are decided', async () => {
+  test('is refused in a single-decree cluster', async () => {
     const { feedAt } = await import('./scene.js');
     const single = factsOf(await feedAt('run', 5_000));
     expect(press(stateAt(80, 24), single, '4').state.notice?.text).toContain('only a replicated log has slots');
   });
 
-  test('says how many older slots were let go', () => {
+  test('says how many older slots were dropped', () => {
     const script = new LogScript();
     for (let slot = 0; slot < 5_200; slot++) script.votes(r0, '1.0', slot, '');
     const feed = feedOf(script.records);
@@ -167,7 +167,7 @@ describe('the slot view', () => {
 describe('an operation', () => {
   const asked = (value: string, client: number | null = null) => ({ type: 'propose', value, proposer: null, client });
 
-  test.each(['put x 1', 'get x', 'delete "a b"', 'cas x (none) 1', 'append x more'])('%s is taken', (text) => {
+  test.each(['put x 1', 'get x', 'delete "a b"', 'cas x (none) 1', 'append x more'])('%s is accepted', (text) => {
     expect(proposed(text)).toEqual(asked(text));
   });
 
@@ -204,7 +204,7 @@ describe('an operation', () => {
     expect(commands).toMatchObject([{ request: asked(operation) }]);
   });
 
-  test('changes the members, and is taken behind : as well', () => {
+  test('may be a membership change, and may also be typed as a : command', () => {
     expect(proposed('members remove 2 quorums 2+1')).toEqual(asked('members remove 2 quorums 2+1'));
     for (const text of ['members remove 2', 'propose members remove 2']) {
       expect(commanded(text)).toEqual(asked('members remove 2'));
@@ -229,7 +229,7 @@ describe('an operation', () => {
 });
 
 describe('a fault', () => {
-  test('takes the names that the messages pane has, and those of recordings', () => {
+  test('accepts message names as the messages pane shows them, and as recordings have them', () => {
     const rulesOf = (text: string) =>
       press(typed(press(stateAt(100, 30), facts, ':').state, text), facts, 'enter').commands;
     const [named, wired] = [rulesOf('hold promises r1 -> r0'), rulesOf('hold p1b r1 -> r0')];
@@ -246,12 +246,12 @@ describe('a fault', () => {
     ['crash c4 torn cli', 'crash c4 torn cli'],
     ['loss 20% of pre', 'loss 20% of pre'],
     ['loss 20% of pre-vote-', 'loss 20% of pre-vote-reply '],
-  ])('%s is completed by Tab with what a log says', (text, completed) => {
+  ])('%s is completed by Tab with the message types of a log', (text, completed) => {
     const { state } = press(typed(press(stateAt(100, 30), facts, ':').state, text), facts, 'tab');
     expect(state.overlay).toMatchObject({ type: 'input', text: completed });
   });
 
-  test('asks for its message with an example of a log', () => {
+  test('without a message type shows an example that fits a log', () => {
     const { state } = press(typed(press(stateAt(100, 30), facts, ':').state, 'crash r2 torn'), facts, 'enter');
     expect(state.overlay).toMatchObject({ problem: 'At which message? Write "crash r2 before-persist accept".' });
   });
@@ -267,7 +267,7 @@ describe('a load', () => {
     ...change,
   });
 
-  test('is begun and ended by b', () => {
+  test('is started and stopped by b', () => {
     const [command] = press(stateAt(80, 24), facts, 'b').commands;
     expect(command).toMatchObject({ request: { type: 'load', client: null, workload: begun() } });
     const script = LogScript.whole();
@@ -278,7 +278,7 @@ describe('a load', () => {
     expect(end).toMatchObject({ request: { type: 'load', client: null, workload: null } });
   });
 
-  test('is ended by b where clients tell counts alone', () => {
+  test('is stopped by b even if clients report only counts', () => {
     const script = LogScript.whole();
     const totals = { steps: 1, received: 1, sent: 1, lost: 0, refused: 0, syncs: 0, invoked: 9, answered: 7 };
     const counts = (sequence: number, workload: Workload | null): TraceRecord => {

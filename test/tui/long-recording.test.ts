@@ -24,7 +24,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Small, so that everything is read again from the file, and rows are put away and taken back, many times. */
+/** Small, so that records are read again from the file, and rows are evicted and reloaded, many times. */
 const checkpointSpacing = 300;
 const decreeIndexSpacing = 200;
 
@@ -48,7 +48,7 @@ async function feedOf(file: string, inMemoryMax: number): Promise<RecordFeed> {
   });
 }
 
-/** Reports of two nodes come late, as those of real processes do. */
+/** Records a run to a file. The records of node 1 arrive late, as those of real processes do. */
 async function recordedRun(preset: string, untilMs: number): Promise<string> {
   const records: TraceRecord[] = [];
   const onRecord = (record: TraceRecord): void => void records.push(record);
@@ -80,7 +80,7 @@ beforeAll(async () => {
   }
 });
 
-describe.each(presets)('of %s', (preset) => {
+describe.each(presets)('a recording of %s, in its file and in memory', (preset) => {
   const both = () => feeds.get(preset) ?? expect.fail('it was not folded');
 
   test('after any event the whole screen is the same, with the log or the diagram', () => {
@@ -107,7 +107,7 @@ describe.each(presets)('of %s', (preset) => {
     );
   });
 
-  test('moments, times and records lead to the same events', () => {
+  test('milestones, times and records are the same', () => {
     const { held, shelved } = both();
     const { total } = held.timeline;
     fc.assert(
@@ -139,7 +139,7 @@ describe.each(presets)('of %s', (preset) => {
     expect(found('qwertz')).toBeNull();
   });
 
-  test('why something was decided is told from a part of the run as from all of it', () => {
+  test('a decision has the same explanation from a part of the run as from all of it', () => {
     const { held, shelved } = both();
     const { total } = held.timeline;
     const last = whyDecided(held.timeline, total, null).decree;
@@ -156,7 +156,7 @@ describe.each(presets)('of %s', (preset) => {
   });
 });
 
-test('a file that is cut meanwhile is told of in one sentence', async () => {
+test('a file that is truncated while it is open causes a clear error', async () => {
   const file = await recordedRun('run2', 2_000);
   const feed = await feedOf(file, 0);
   truncateSync(file, 5_000);

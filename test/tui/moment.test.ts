@@ -1,6 +1,6 @@
 /**
- * The statements of the screen are true at every moment: a value is chosen before any node knows it, the nodes that
- * know the decision, and the reason why there is none.
+ * The screen is accurate at every event. It shows that a value is chosen before any node knows it, which nodes know the
+ * decision, and why there is no decision.
  */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -26,7 +26,7 @@ const firstVoted = events.find((event) => factsAfter(event).chosenProposal !== n
 const firstKnown = events.find((event) => factsAfter(event).cluster.chosenProposal !== null) ?? 0;
 
 describe('a value is chosen', () => {
-  test('before anybody knows, and the header says so from that event on', () => {
+  test('before any node knows it, and the header shows this from that event on', () => {
     expect(firstVoted).toBeGreaterThan(0);
     expect(firstVoted).toBeLessThan(firstKnown);
     const header = (event: number): string =>
@@ -36,7 +36,7 @@ describe('a value is chosen', () => {
     expect(header(firstKnown)).toMatch(/decided \d+, known to 1 of 5/);
   });
 
-  test('and that is a moment to stop at', () => {
+  test('at an event that is a milestone', () => {
     expect(feed.timeline.nextMilestone(firstVoted - 1, 1)).toBe(firstVoted);
   });
 });
@@ -45,7 +45,7 @@ describe('after a decision', () => {
   const client = nodeId(5);
   const undecided = factsAfter(firstKnown);
 
-  test('y tells why, whoever is selected, from the moment at which the value is chosen', () => {
+  test('y explains the value from the event at which it is chosen, whichever node is selected', () => {
     expect(undecided.cluster.nodes.get(client)?.decidedProposal).toBeNull();
     const state = stateAt(120, 30, { selected: client });
     expect(press(state, undecided, 'y').state.overlay?.type).toBe('certificate');
@@ -57,7 +57,7 @@ describe('after a decision', () => {
     expect(page?.lines?.join('\n')).toMatch(/Who knows it\n +Nobody yet: each acceptor knows only its own vote\./);
   });
 
-  test('the hints begin with why, and with what comes next', () => {
+  test('the footer begins with a key for the explanation or for the next step', () => {
     const hints = (facts: RunFacts): string => plain(footerRows(stateAt(120, 30), facts));
     expect(hints(factsOf(feed))).toMatch(/^ (?:d next decree|\] next|y why) /);
     expect(hints({ ...factsAfter(firstVoted), viewedEvent: null })).not.toMatch(/^ (?:d|\]|y) /);
@@ -76,7 +76,7 @@ describe('after a decision', () => {
   });
 });
 
-test('whoever steps through a run that is stuck reads the event and the reason', () => {
+test('the header shows both the event and the reason when the user steps through a stuck run', () => {
   const viewedEvent = {
     event: 9,
     atMs: 9,

@@ -18,7 +18,7 @@ test('states are short words at 80x24', async () => {
   expect(screenOf(stateAt(80, 24), crashed).join('\n')).not.toContain('crashed crash');
 });
 
-test('the reason why nothing is decided is whole at 80x24 and on the page of the run', async () => {
+test('the reason why nothing is decided is not truncated at 80x24 or on the page of the run', async () => {
   const feed = await feedAt(
     'run2',
     14_000,
@@ -41,7 +41,7 @@ test('the reason why nothing is decided is whole at 80x24 and on the page of the
   expect(page === null ? 0 : pageRows(page, 80, 23).length).toBe(23);
 });
 
-test('a first election is no obstacle', async () => {
+test('the header shows the first election as progress, unless it takes too long', async () => {
   const facts = factsOf(await feedAt('run2', 1_000));
   expect(facts.verdict.stuck).toContain('there is no leader yet');
   expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Electing a leader ...');
@@ -59,7 +59,7 @@ test('before the first record the header names the preset and nothing else', asy
   expect(headerRows(state, { ...facts, cluster }, 3)[0]?.trim()).toBe('run2');
 });
 
-test.each([80, 100])('a value and the fate behind it never touch at %i columns', async (columns) => {
+test.each([80, 100])('a long value does not touch the outcome column at %i columns', async (columns) => {
   const value = 'a-value-that-is-so-long-that-no-column-has-room-for-it';
   const feed = await feedAt('run', 30_000, [
     { atMs: 100, request: { type: 'propose', value, proposer: null, client: null } },
@@ -69,7 +69,7 @@ test.each([80, 100])('a value and the fate behind it never touch at %i columns',
   expect(text).not.toMatch(/\Sdelivered/);
 });
 
-test('a log without a line says what hides them all', async () => {
+test('an empty log pane names the level or filter that hides its lines', async () => {
   const feed = await feedAt('run', 30_000);
   const said = (log: Partial<ReturnType<typeof stateAt>['eventLog']>): string => {
     const state = stateAt(80, 24);
@@ -94,7 +94,7 @@ test('typed text with wide characters fits beside its prompt, wherever the curso
 
 const joined = (rows: readonly string[]): string => rows.map((row) => row.trim()).join(' ');
 
-test('notices and questions take the rows that they need at 40x10, and a cut is marked', async () => {
+test('notices and questions wrap at 40x10, and a truncation is marked', async () => {
   const feed = await feedAt('run2', 12_000);
   const state = stateAt(40, 10, { selected: nodeId(3) });
   const after = (key: string) => press(state, factsOf(feed), key).state;
@@ -122,7 +122,7 @@ test('a lost quorum is named in a header of any height', async () => {
     expect(headerRows(stateAt(columns, 24), facts, 4)[3]).toMatch(/^ \S/);
 });
 
-test.each([160, 99])('the fates of all messages begin in one column at %i columns', async (columns) => {
+test.each([160, 99])('the outcomes of all messages are aligned at %i columns', async (columns) => {
   const rows = screenOf(stateAt(columns, 60), await feedAt('duel', 15_000)).filter((row) => row.includes('→'));
   expect(rows.join('\n')).toContain(' late');
   expect(new Set(rows.map((row) => row.search(/ (?:late|delivered|in flight)\b/))).size).toBe(1);

@@ -27,7 +27,7 @@ const sizes: readonly (readonly [number, number])[] = [
   [40, 10],
 ];
 
-/** The store with a table on it, as the dashboard has it; what is done outside of both is gathered. */
+/** A store with an open playground, as in the dashboard. Commands that neither handles are collected in `outside`. */
 class Hand {
   readonly playground: Playground;
   readonly store: Store;
@@ -55,19 +55,19 @@ class Hand {
     else this.outside.push(command);
   }
 
-  /** As a terminal sends them. */
+  /** Presses keys, given as the raw input that a terminal sends. */
   press(keys: string): this {
     this.store.handleKeyPresses(createKeyReader().read(keys));
     return this;
   }
 
-  /** A terminal sends nothing behind it, and its reader waits for more. */
+  /** Presses Esc directly. The key reader would wait for the rest of an escape sequence. */
   escape(): this {
     this.store.handleKeyPresses([{ type: 'key', name: 'esc', text: null }]);
     return this;
   }
 
-  /** With their colours. */
+  /** Returns the rows of the screen with their colours. */
   frame(glyphs = unicodeGlyphs): readonly string[] {
     const { state, facts, panes } = this.store;
     const canvas = new ScreenCanvas();
@@ -99,7 +99,7 @@ class Hand {
 const freely = (...commands: readonly string[]): Hand => new Hand(playedFreely(fiveFriends, ...commands));
 const walking = (columns = 80, rows = 24): Hand => new Hand(playgroundOf(case1, 'play case-1'), columns, rows);
 
-test('the first row says what is chosen, however much is broken, and names two films that are', () => {
+test('the first row shows the chosen value even after a violation, and both if two are chosen', () => {
   const friends = 'cluster friends=Amy,Ben,Cal quirk=skips-prepare';
   const hand = new Hand(playedFreely(friends, 'propose Amy value=Casablanca', 'deliver Amy->Amy accept'));
   expect(hand.rows()[0]).toBe(' play   VIOLATED safe-at   nothing is chosen  quorum 2 of 3');
@@ -115,7 +115,7 @@ describe('keys', () => {
     expect(hand.commands.slice(1)).toEqual(['propose Ben value=Casa blanca', 'deliver Ben->Ben prepare 1.Ben']);
   });
 
-  test('messages are dropped, doubled, and delivered with all alike', () => {
+  test('keys duplicate, drop and deliver one message, or all messages of its type', () => {
     const hand = freely('propose Amy value=Alien').press('2x\rD').press('a');
     expect(hand.commands.slice(2)).toEqual([
       'duplicate Amy->Amy prepare 1.Amy',
@@ -126,7 +126,7 @@ describe('keys', () => {
     ]);
   });
 
-  test('a timer fires, a friend crashes, comes back, loses its disk and pauses', () => {
+  test('keys fire a timer, and crash, restart, wipe, pause and resume a friend', () => {
     const hand = freely().press('\tG\r').press('\tGxrRzz');
     expect(hand.commands.slice(1)).toEqual([
       'timer Eva learn-query',
@@ -144,7 +144,7 @@ describe('keys', () => {
     expect(hand.commands.at(-1)).toBe('crash Cal');
   });
 
-  test('u goes back to the beginning, ctrl-r forth again', () => {
+  test('u undoes up to the beginning, and ctrl-r redoes', () => {
     const hand = freely('propose Amy value=Alien', 'crash Ben').press('uuu');
     expect(hand.commands).toEqual([fiveFriends]);
     expect(hand.notice).toBe('This is the beginning: there is nothing to undo.');
@@ -152,7 +152,7 @@ describe('keys', () => {
     expect(hand.notice).toBe('There is nothing to redo.');
   });
 
-  test('Enter and Space walk; f lets Enter deliver; Space comes back as long as nothing else was played', () => {
+  test('Enter and Space play the scenario; after f, Space resumes it unless the user has moved', () => {
     const hand = walking().press('\r \r');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(4);
     hand.press('f');
@@ -167,7 +167,7 @@ describe('keys', () => {
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });
 
-  test('the walk ends, and free play goes on from there', () => {
+  test('free play continues after the end of the scenario', () => {
     const hand = walking().press(' '.repeat(40));
     expect(hand.notice).toBe('The scenario has ended: you can continue freely.');
     expect(hand.playground.state().scenarioProgress).toMatchObject({ playedCount: 31, nextCommand: null });
@@ -178,7 +178,7 @@ describe('keys', () => {
 describe('a command that is typed', () => {
   const lineOf = ({ store: { state } }: Hand): string => (state.overlay?.type === 'input' ? state.overlay.text : '');
 
-  test('is completed by Tab, and comes back with Up', () => {
+  test('is completed by Tab, and recalled with Up', () => {
     const hand = freely('propose Amy value=Alien').press(':de\t');
     expect(lineOf(hand)).toBe('deliver ');
     hand.press('al\tprep\t\r').press(':crash Ben\r').press(':\u001b[A');
@@ -188,7 +188,7 @@ describe('a command that is typed', () => {
     expect(lineOf(hand.press('\u001b[B\u001b[B'))).toBe('');
   });
 
-  test('may be one of the program, which asks where something would be lost', () => {
+  test('may be a dashboard command, which asks first if moves are unsaved', () => {
     expect(freely().press(':q\r').outside).toEqual([{ type: 'quit', code: 0 }]);
     const to = { type: 'preset', name: 'run2', isSimulated: false };
     expect(freely().press(':start run2\r').outside).toEqual([{ type: 'open', to }]);
@@ -200,7 +200,7 @@ describe('a command that is typed', () => {
 });
 
 describe('leaving and asking', () => {
-  test('q asks only where something would be lost; No is the default; ctrl-c always quits', () => {
+  test('q asks only if moves are unsaved; No is the default; ctrl-c always quits', () => {
     expect(walking().press('  q').outside).toEqual([{ type: 'quit', code: 0 }]);
     const hand = freely('crash Ben').press('q');
     expect(hand.rows().at(-1)).toBe(' y/N  Your moves are not saved. Quit? (ctrl-s saves)');
@@ -212,7 +212,7 @@ describe('leaving and asking', () => {
     expect(freely('crash Ben').press(':deliver\u0003').outside).toEqual([{ type: 'quit', code: 130 }]);
   });
 
-  test('ctrl-s asks for the name of a file, also where the question is whether to quit', () => {
+  test('ctrl-s asks for a file name, also while the quit question is open', () => {
     for (const keys of ['\u0013\r', 'q\u0013\r'])
       expect(freely('crash Ben').press(keys).outside).toEqual([{ type: 'save-scenario', name: 'played.txt' }]);
     expect(freely('crash Ben').press('\u0013\u0015mine.txt\r').outside).toEqual([
@@ -220,7 +220,7 @@ describe('leaving and asking', () => {
     ]);
   });
 
-  test(': takes any command; what is wrong with it stays under the line until it is changed', () => {
+  test('an invalid : command shows its error below the input line until it is corrected', () => {
     const hand = freely().press(':crash Zoe\r');
     expect(hand.rows().slice(-2)).toEqual([
       ' : crash Zoe',
@@ -231,7 +231,7 @@ describe('leaving and asking', () => {
     expect(hand.store.state.overlay).toBeNull();
   });
 
-  test('a paste is no keys', () => {
+  test('pasted text is not handled as keys', () => {
     const hand = freely('propose Amy value=Alien').press('\u001b[200~ddd\u001b[201~');
     expect(hand.commands).toHaveLength(2);
   });
@@ -244,7 +244,7 @@ describe('leaving and asking', () => {
     expect(hand.press(' ').desk.historyScrollRows).toBe(0);
   });
 
-  test('5 draws who said what to whom, with names, and 5 tells the story again', () => {
+  test('5 shows the message diagram with names, and a second 5 shows the story again', () => {
     const hand = walking(120, 60).press('5').press('\r'.repeat(16));
     const text = hand.rows().join('\n');
     expect(text).toMatch(/^Amy +Ben +Cal +Dan +Eva$/m);
@@ -262,7 +262,7 @@ describe('leaving and asking', () => {
     expect(hand.press('\u001b[6~'.repeat(61)).rows().join('\n')).not.toContain('more below');
   });
 
-  test('a row of the diagram tells all about its event, and Enter puts the table back to it', () => {
+  test('a selected diagram row explains its event, and Enter rewinds the playground to it', () => {
     const hand = walking(120, 60).press('5').press(' '.repeat(10));
     const [count, follows] = [hand.commands.length, hand.rows()];
     hand.press('\u001b[A\u001b[A');
@@ -283,7 +283,7 @@ describe('leaving and asking', () => {
     expect(hand.escape().rows()[0]).toContain(' play case-1 ');
   });
 
-  test('the help shows all keys of the table', () => {
+  test('the help shows all keys of the playground', () => {
     expect(freely().press('?').store.state.overlay?.type).toBe('help');
     const texts = helpLines('', 'play').map(({ text }) => text);
     for (const { label } of playKeys.flatMap(({ rows }) => rows)) if (label !== null) expect(texts).toContain(label);
@@ -294,7 +294,7 @@ describe('the mouse', () => {
   test.each([
     [160, 48],
     [80, 24],
-  ])('chooses the message or the friend that it points at, at %i x %i', (columns, rows) => {
+  ])('selects the clicked message or friend at %i x %i', (columns, rows) => {
     const hand = new Hand(playedFreely(fiveFriends, 'propose Amy value=Alien'), columns, rows);
     const click = (text: RegExp): void => {
       const row = hand.rows().findIndex((each) => text.test(each));
@@ -310,7 +310,7 @@ describe('the mouse', () => {
 });
 
 describe.each(sizes)('%i x %i', (columns, rows) => {
-  test('a walk in its midst is drawn whole, and no row is wider than the screen', async () => {
+  test('a scenario in progress fills the screen, and no row is too wide', async () => {
     const hand = walking(columns, rows).press(' '.repeat(23));
     const frame = hand.frame();
     expect(frame).toHaveLength(rows);
@@ -318,7 +318,7 @@ describe.each(sizes)('%i x %i', (columns, rows) => {
     await expect(`${hand.rows().join('\n')}\n`).toMatchFileSnapshot(`golden/play-${columns}x${rows}.txt`);
   });
 
-  test('whatever is asked, shown or selected, it fits', () => {
+  test('the screen fits with any prompt, page or selection', () => {
     const fits = (hand: Hand): void => {
       const frame = hand.frame(asciiGlyphs);
       expect(frame).toHaveLength(rows);

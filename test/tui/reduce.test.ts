@@ -29,11 +29,11 @@ describe('the selection', () => {
   });
 });
 
-describe('another run', () => {
+describe('opening a run', () => {
   const hiding = (): State =>
     press(run, facts, 'o', '2', 'f', ...'decided', 'enter', '3', 'f', ...'promise', 'enter').state;
 
-  test('shows everything: neither a filter nor a node of the run before hides any of it', () => {
+  test('clears the filters and the selected node of the previous run', () => {
     const { state } = reduce(hiding(), { type: 'opening', to: presetPlace('duel') }, facts);
     expect(state).toMatchObject({
       selected: null,
@@ -42,14 +42,14 @@ describe('another run', () => {
     });
   });
 
-  test('that is the same again is looked at as before', () => {
+  test('keeps the filters and the selected node if it is the same run again', () => {
     const { state } = reduce(hiding(), { type: 'opening', to: presetPlace('run2') }, facts);
     const eventLog = { filter: 'decided', onlySelectedNode: true };
     expect(state).toMatchObject({ selected: a3, eventLog, messages: { filter: 'promise' } });
   });
 });
 
-test('nothing of a run is left when another one opens, or when it was left', () => {
+test('the state of a run is reset when another run opens, or the user leaves or branches', () => {
   const used: State = {
     ...run,
     ...{
@@ -67,7 +67,7 @@ test('nothing of a run is left when another one opens, or when it was left', () 
   const opening = reduce(used, { type: 'opening', to: duel }, facts).state;
   expect(opening).toEqual({ ...fresh, screen: 'opening', openedTarget: duel });
   expect(reduce(used, { type: 'left' }, facts).state).toEqual({ ...fresh, screen: 'home', openedTarget: null });
-  // The same one again keeps its node alone.
+  // Reopening the same run keeps only the selected node.
   const again = reduce(used, { type: 'opening', to: presetPlace('run2') }, facts).state;
   expect(again).toEqual({ ...fresh, screen: 'opening', selected: a3 });
   const other = reduce(used, { type: 'branched', text: 'It resumes.' }, facts).state;
@@ -81,7 +81,7 @@ test('nothing of a run is left when another one opens, or when it was left', () 
   });
 });
 
-test('why, on the page of a violation, is about its decree, and not about the open one', () => {
+test('y on the page of a violation explains the violated decree, not the current one', () => {
   const seen = { node: null, incarnation: 0, sequence: 0, atMs: 0, text: 'x was chosen' };
   const violations = [{ property: 'agreement', text: 'two values in decree 3', evidence: [seen, seen] }] as const;
   const violated = { ...facts, verdict: { ...facts.verdict, violations, violationCount: 1 } };
@@ -96,7 +96,7 @@ describe('a page that is longer than the screen', () => {
     return page === null ? '' : (pageRows(page, state.columns, state.rows - 1)[0] ?? '');
   };
 
-  test.each(['i', 'enter'])('that %s opens is gone through by whole pages, and says where one is', (key) => {
+  test.each(['i', 'enter'])('that %s opens scrolls by whole pages, and shows the position', (key) => {
     const { state } = press(stateAt(60, 12, { selected: a3 }), facts, key);
     expect(titleOf(state)).toMatch(/ 1 to 9 of \d+, PgUp PgDn /);
     const further = press(state, facts, 'page-down').state;
@@ -127,7 +127,7 @@ describe('keys on a node', () => {
     expect(press(run, facts, 'r').state.notice?.text).toBe('a3 is running: first stop it with x or kill it with X.');
   });
 
-  test('a paused node goes on', async () => {
+  test('z resumes a paused node', async () => {
     const feed = await feedAt('run2', 13_000, [{ atMs: 12_000, request: { type: 'pause', node: a3 } }]);
     expect(requests(['z'], run, factsOf(feed))).toEqual([{ type: 'resume', node: a3 }]);
     expect(footerRows(run, factsOf(feed)).join('')).toContain(' resume ');
@@ -157,7 +157,7 @@ describe('the input line', () => {
     expect(state.overlay).toMatchObject({ type: 'input', text: '20', problem: expect.stringContaining('20%') });
   });
 
-  test('a proposal is a value and perhaps a proposer', () => {
+  test('a proposal is a value with an optional proposer', () => {
     const proposal = { type: 'propose', value: '99', proposer: null, client: null };
     expect(requests(['p', '9', '9', 'enter'])).toEqual([proposal]);
     expect(requests(['p', '9', '9', 'space', 'p', '1', 'enter'])).toEqual([{ ...proposal, proposer: 1 }]);
@@ -179,7 +179,7 @@ describe('the input line', () => {
     expect(state.overlay).toMatchObject({ text: '1éx', cursor: 1 });
   });
 
-  test('a paste is taken as text there, without control characters, and nowhere else', () => {
+  test('a paste is inserted without control characters, and is refused outside the input line', () => {
     const paste = { type: 'paste', text: 'a\u001b[2Jb\n' } as const;
     const typing = press(run, facts, 'f').state;
     const action = actionForKey(paste, typing, facts);
@@ -198,7 +198,7 @@ describe('the input line', () => {
 describe('the command line', () => {
   const typed = (text: string) => requests([':', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter']);
 
-  test('has the words of the keys', () => {
+  test('has commands for the actions of the keys', () => {
     expect(typed('kill a4')).toEqual([{ type: 'kill', node: 4 }]);
     expect(typed('restart a4 wiped')).toEqual([{ type: 'restart', node: 4, wipe: true }]);
     expect(typed('loss 20%')).toEqual([{ type: 'loss', node: null, lossRatio: 0.2 }]);
@@ -214,7 +214,7 @@ describe('the command line', () => {
   const typedState = (text: string) =>
     press(run, facts, ':', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter').state;
 
-  test('goes back over what was typed, each purpose for itself', () => {
+  test('recalls earlier input, with a separate history for each kind of prompt', () => {
     const typedBefore = press(
       run,
       facts,
@@ -236,7 +236,7 @@ describe('the command line', () => {
     expect(textAfter('f', 'up', 'up')).toMatchObject({ text: 'a' });
   });
 
-  test('opens what keys open, and asks what they ask', () => {
+  test('opens the same pages and asks the same questions as the keys', () => {
     expect(typedState('help').overlay?.type).toBe('help');
     expect(typedState('q').overlay).toMatchObject({ text: 'End 19 processes and quit?' });
     expect(typedState('quit').overlay).toMatchObject({ text: 'End 19 processes and quit?' });
@@ -247,7 +247,7 @@ describe('the command line', () => {
     expect(typedState('level error').eventLog.level).toBe('error');
   });
 
-  test('says where all commands are listed if it knows none, in as many rows as that takes', () => {
+  test('points to the help after an unknown command, and the footer grows to fit', () => {
     const state = typedState('xyzzy');
     const footer = footerRows(state, facts);
     expect(footer.join('\n')).toMatch(/"xyzzy" is not a command; "help" lists them all\./);
@@ -268,7 +268,7 @@ describe('leaving', () => {
     expect(press(asked.state, facts, 'y').commands).toEqual([{ type: 'quit', code: 0 }]);
   });
 
-  test('does not ask where nothing of ours would die', () => {
+  test('does not ask if the dashboard owns no processes', () => {
     expect(press(run, { ...facts, ownsProcesses: false }, 'q').commands).toEqual([{ type: 'quit', code: 0 }]);
   });
 
@@ -285,13 +285,13 @@ describe('leaving', () => {
     expect(press(run, facts, 'esc').state.notice?.text).toBe('Press P to go to the home screen.');
   });
 
-  test('Esc closes and clears, and leaves no recording: P does', () => {
+  test('Esc closes pages and clears filters, but only P leaves a recording', () => {
     const recorded = { ...facts, kind: 'recorded', ownsProcesses: false } as const;
     expect(press(run, recorded, '?', 'esc').commands).toEqual([]);
     expect(press(run, recorded, '?', 'esc', 'esc').commands).toEqual([]);
     expect(press(run, recorded, 'P').commands).toEqual([{ type: 'leave' }]);
     expect(press(run, recorded, 'e', 'esc').commands).toEqual([]);
-    // From the diagram first to log and messages, and from a row of it first to the newest one.
+    // The first Esc returns from a selected row to the newest one. The second closes the diagram.
     const drawn = press(run, recorded, '5').state;
     const onRow = { ...drawn, diagram: { ...drawn.diagram, follow: false } };
     const steps = [onRow, press(onRow, recorded, 'esc').state, press(onRow, recorded, 'esc', 'esc').state];
@@ -303,7 +303,7 @@ describe('leaving', () => {
     expect(press(onRow, recorded, 'esc', 'esc', 'esc').commands).toEqual([]);
   });
 
-  test('Esc leaves no recording that takes long to be opened again, and nobody in the past', () => {
+  test('Esc only shows a hint in a long recording, and at a past event', () => {
     const recorded = { ...facts, kind: 'recorded', ownsProcesses: false } as const;
     const events = Object.assign(Object.create(facts.events) as typeof facts.events, {});
     Object.defineProperty(events, 'total', { value: 1_000_000 });
@@ -320,7 +320,7 @@ describe('leaving', () => {
     });
   });
 
-  test('what the command line opens, : opens, too, and what runs is asked about first', () => {
+  test(': opens the same targets as the shell command, and asks first if processes run', () => {
     const typed = (text: string) => [':', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter'];
     const question = press(run, facts, ...typed('play case-1'));
     expect(question.state.overlay).toMatchObject({ text: 'End 19 processes and start case-1?' });
@@ -359,22 +359,22 @@ describe('a run that cannot be controlled', () => {
   });
 });
 
-test('where people start the nodes, they are told to start the client that p needs', () => {
+test('p asks the user to start a client if the nodes are started manually', () => {
   const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
   const said = press(run, { ...facts, cluster }, 'p').state.notice?.text;
   expect(said).toBe('Proposing needs a client: start one in another terminal.');
 });
 
-describe('the home', () => {
+describe('the home screen', () => {
   const list = stateAt(80, 24, { screen: 'home', openedTarget: null });
 
-  test('opens the chosen one, s without processes', () => {
+  test('Enter opens the selected entry, and s opens it as a simulation', () => {
     const simulated = { ...presetPlace('run2'), isSimulated: true };
     expect(press(list, facts, 'j', 's').commands).toEqual([{ type: 'open', to: simulated }]);
     expect(press(list, facts, 'j', 'j', 'enter').commands).toEqual([{ type: 'open', to: presetPlace('run3') }]);
   });
 
-  test('opens what is found with the Enter that ends the search, and once, however often it is pressed', () => {
+  test('the Enter that ends a search opens the match once, even if it is pressed twice', () => {
     const { state } = press(list, facts, '/', 'd', 'u', 'e');
     const open = { type: 'open', to: presetPlace('duel') };
     expect(press(state, facts, 'enter').commands).toEqual([open]);
@@ -383,7 +383,7 @@ describe('the home', () => {
     expect(opening.home.filter).toBe('');
   });
 
-  test('chooses among what is found with Up and Down; Tab keeps the list, and s simulates from it', () => {
+  test('Up and Down select a match; Tab keeps the matches, and s simulates the selected one', () => {
     const found = press(list, facts, '/', 'r', 'u', 'n', 'down').state;
     expect(press(found, facts, 'enter').commands).toEqual([{ type: 'open', to: presetPlace('run2') }]);
     expect(press(found, facts, 'up', 'enter').commands).toEqual([{ type: 'open', to: presetPlace('run') }]);
@@ -392,7 +392,7 @@ describe('the home', () => {
     expect(press(kept.state, facts, 's').commands).toMatchObject([{ to: { name: 'run2', isSimulated: true } }]);
   });
 
-  test('says so where nothing is found, and opens nothing for no words', () => {
+  test('a search without a match shows an error, and an empty search opens nothing', () => {
     const none = press(list, facts, '/', 'x', 'y', 'enter');
     expect(none.commands).toEqual([]);
     expect(none.state.overlay).toMatchObject({ problem: expect.stringMatching(/^No entry matches/) });
@@ -404,14 +404,14 @@ describe('the home', () => {
     ['sim duel --set loss=20% --pace full', { name: 'duel', isSimulated: true, set: ['loss=20%', 'pace=full'] }],
     ['start run3', { name: 'run3', isSimulated: false }],
     ['./mine.yaml', { name: './mine.yaml', isSimulated: false }],
-  ])('takes ":%s" as a shell takes it', (text, to) => {
+  ])('parses ":%s" like the arguments in a shell', (text, to) => {
     expect(press(list, { ...facts, ownsProcesses: false }, ':', ...[...text], 'enter').commands).toEqual([
       { type: 'open', to: { type: 'preset', ...to } },
     ]);
   });
 
   test.each(['sim run2 --seeds 1..9', 'run2 --seed x', 'run2 --pace quick', 'run2 --set loss'])(
-    'says of ":%s" what can be typed there',
+    'refuses ":%s" with examples of valid options',
     (text) => {
       const { state, commands } = press(list, facts, ':', ...[...text], 'enter');
       expect(commands).toEqual([]);
@@ -422,22 +422,22 @@ describe('the home', () => {
   );
 });
 
-describe('small rules', () => {
-  test('a notice goes when its time is over', () => {
+describe('other transitions', () => {
+  test('a notice disappears when it expires', () => {
     const said = reduce(run, { type: 'say', text: 'Said.', tone: 'info' }, facts).state;
     const untilMs = said.notice?.expiresAtMs ?? expect.fail('nothing is said');
     expect(reduce(said, { type: 'tick', nowMs: untilMs - 1 }, facts).state.notice?.text).toBe('Said.');
     expect(reduce(said, { type: 'tick', nowMs: untilMs }, facts).state.notice).toBeNull();
   });
 
-  test('the past plays from where one stands, 64 times as fast at most and 16 times as slow', () => {
+  test('playback starts at the shown event, and its speed is limited to between 1/16 and 64', () => {
     const playing = press({ ...run, atEvent: 50 }, facts, 'm').state;
     expect(playing).toMatchObject({ atEvent: 50, playbackSpeed: 1 });
     expect(press(playing, facts, ...'++++++++').state.playbackSpeed).toBe(64);
     expect(press(playing, facts, ...'------').state.playbackSpeed).toBe(1 / 16);
   });
 
-  test('the latest hundred deeds can be undone', () => {
+  test('the latest hundred changes can be undone', () => {
     const undoableChange = { type: 'pause', text: 'a3 was resumed', node: a3 } as const;
     let state = run;
     for (let count = 0; count < 120; count++)
@@ -445,12 +445,12 @@ describe('small rules', () => {
     expect(state.undoableChanges.length).toBe(100);
   });
 
-  test('nothing is asked while the processes end', () => {
+  test('P is ignored while the processes shut down', () => {
     const closing: State = { ...run, screen: 'closing' };
     expect(press(closing, facts, 'P')).toMatchObject({ state: { overlay: null }, commands: [] });
   });
 
-  test('a step of the tour begins again without a question, and is not left without one', () => {
+  test('a tour step with unsaved moves restarts without a question, but asks before leaving', () => {
     const step = { type: 'step', name: 'ballot' } as const;
     const table = { isUnsaved: true } as RunFacts['playState'];
     const played = { ...facts, ownsProcesses: false, playState: table };
@@ -459,7 +459,7 @@ describe('small rules', () => {
     expect(press(state, played, 'P').state.overlay?.type).toBe('question');
   });
 
-  test('filters on the diagram are those of the log, wherever the keys were before', () => {
+  test('f on the diagram sets the filter of the log, whichever pane had the focus', () => {
     const drawn: State = { ...run, focus: 'messages', diagram: { ...run.diagram, isShown: true } };
     const { state } = press(drawn, facts, 'f', 'a', 'enter');
     expect([state.eventLog.filter, state.messages.filter]).toEqual(['a', '']);

@@ -5,18 +5,21 @@ import { asciiRow, withCursorPositions, diffRows } from '../../src/tui/terminal/
 import { printable } from '../../src/views/printable.js';
 import { alignLeft, truncate, widthOf } from '../../src/tui/terminal/width.js';
 
-test.each(['plain', '\u001b[1mbold\u001b[22m ─│→…'])('a row of our own characters leaves as it is: %s', (row) => {
-  expect(withCursorPositions(row)).toBe(row);
-});
+test.each(['plain', '\u001b[1mbold\u001b[22m ─│→…'])(
+  "a row with only the dashboard's own characters is unchanged: %s",
+  (row) => {
+    expect(withCursorPositions(row)).toBe(row);
+  },
+);
 
-test('what stands behind foreign text is placed by its column, styles or not', () => {
+test('text after a wide character gets an explicit cursor column, with or without styles', () => {
   expect(withCursorPositions('a ⚠️ b')).toBe('a ⚠️\u001b[5G b');
   expect(withCursorPositions('\u001b[2m日本\u001b[22m│x 你 y')).toBe(
     '\u001b[2m日本\u001b[22m\u001b[5G│x 你\u001b[10G y',
   );
 });
 
-test('a terminal that takes an emoji for narrow still has all else in its place', async () => {
+test('the rest of a row stays aligned on a terminal that draws an emoji narrow', async () => {
   const emulator = new xterm.Terminal({ cols: 20, rows: 1, allowProposedApi: true }); // It counts ⚠️ as one column.
   const row = '⚠️ ok       │ here';
   await new Promise<void>((resolve) => emulator.write(diffRows(['x'.repeat(20)], [row], 20), resolve));
@@ -25,13 +28,13 @@ test('a terminal that takes an emoji for narrow still has all else in its place'
   expect(shown?.translateToString(true)).toMatch(/│ here$/);
 });
 
-test('in ASCII every row keeps its columns', () => {
+test('a row keeps its width when it is converted to ASCII', () => {
   const row = '─ a → b … 日本 ⚠️ é ▁█';
   expect(asciiRow(row)).toBe('- a > b ~ ???? ?? ? ??');
   expect(asciiRow(row)).toHaveLength(widthOf(row));
 });
 
-test('a text that is cut takes no more columns than it was given, wherever wide characters stand', () => {
+test('truncated text never exceeds its width, wherever its wide characters are', () => {
   for (const text of ['1.p0 = 漢字漢字漢字', '漢字', '👩‍👩‍👧 and 👍🏽', 'e\u0301e\u0301e\u0301', 'plain enough']) {
     for (let width = 0; width <= widthOf(text) + 1; width++) {
       expect({ text, width, isWithin: widthOf(truncate(text, width)) <= width }).toEqual({

@@ -36,7 +36,7 @@ const violated = {
 };
 
 describe('a screen', () => {
-  test('has exactly its rows and never a row that is too wide', async () => {
+  test('has the exact number of rows, and no row that is too wide', async () => {
     const keys = [[], ['p'], ['q'], ['tab'], ['w'], ['G', 'f', 'a', 'enter'], ['F', 'tab', 'tab']];
     expect(misfitsOf(await feedAt('run2', 12_000), nodeId(3), keys)).toEqual([]);
   });
@@ -52,7 +52,7 @@ describe('a screen', () => {
     expect(text).toContain('safe');
   });
 
-  test('says beside the verdict how much of a recording is read, however narrow it is', async () => {
+  test('shows beside the verdict how much of a recording is read, even when narrow', async () => {
     const feed = await feedAt('replicas', 12_000);
     const headAt = (columns: number, rows: number, read: number): string =>
       headerRows(stateAt(columns, rows), factsOf(feed, { kind: 'recorded', readShare: () => read }), rows).join('\n');
@@ -62,7 +62,7 @@ describe('a screen', () => {
     }
   });
 
-  test('marks the leader, the dead, the paused and the wiped without colours', async () => {
+  test('marks the leader and killed, paused and wiped nodes without colours', async () => {
     const feed = await feedAt('run2', 20_000, [
       { atMs: 12_000, request: { type: 'kill', node: nodeId(3) } },
       { atMs: 12_000, request: { type: 'pause', node: nodeId(4) } },
@@ -78,7 +78,7 @@ describe('a screen', () => {
     expect(text).toMatch(/ E l10/);
   });
 
-  test('lets the table scroll with the selection where not all nodes fit', async () => {
+  test('scrolls the table with the selection if not all nodes fit', async () => {
     const feed = await feedAt('run2', 12_000);
     const text = screenOf(stateAt(44, 12, { selected: nodeId(18) }), feed).join('\n');
     expect(text).toContain('c18');
@@ -95,7 +95,7 @@ describe('a screen', () => {
     expect(low).not.toMatch(/\[Log\]/);
   });
 
-  test('text of a proposed value cannot draw', async () => {
+  test('prints no control characters from a proposed value', async () => {
     const value = 'x\u001b[31m\u001b]0;title\u0007\r\ny';
     const feed = await feedAt('run', 30_000, [
       { atMs: 100, request: { type: 'propose', value, proposer: null, client: null } },
@@ -142,7 +142,7 @@ describe('the header', () => {
 });
 
 describe('pages', () => {
-  test('the violation page has the two pieces of evidence and where they are from', async () => {
+  test('the violation page shows both pieces of evidence and their source records', async () => {
     const known = factsOf(await feedAt('run2', 12_000));
     const facts = { ...known, verdict: { ...known.verdict, ...violated, state: 'violated' as const } };
     const { state } = press(stateAt(80, 24), facts, 'v');

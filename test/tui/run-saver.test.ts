@@ -41,8 +41,8 @@ const keep = (what: SaveRequest['what'], file: string, changed: Partial<typeof r
   createRunSaver(installation)({ what, file: join(folder, file) }, { ...run, ...changed });
 const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
-describe('kept is', () => {
-  test('the recording, whole, and never over a file that is there', async () => {
+describe('the run saver saves', () => {
+  test('the whole recording, and never overwrites a file', async () => {
     expect(await keep('recording', 'a.ndjson')).toMatchObject({ isSaved: true });
     const read = await readRecording(join(folder, 'a.ndjson'));
     expect(read.ok && read.records).toEqual(records);
@@ -61,14 +61,14 @@ describe('kept is', () => {
     expect(textOf(`figure.${format}`)).toMatch(what);
   });
 
-  test('what happened as a scenario that the world replays, the crash with it', async () => {
+  test('the run as a scenario that replays, including the crash', async () => {
     expect(await keep('scenario', 's.txt')).toMatchObject({ isSaved: true });
     const text = textOf('s.txt');
     expect(text).toContain('\ncrash a1\n');
     expect(replayScenario(text, createMachine)).toMatchObject({ ok: true, text });
   });
 
-  test('what was done as a preset that loads, and what it cannot say is counted', async () => {
+  test("the user's faults as a preset that loads, and counts the actions that it omits", async () => {
     expect(await keep('preset', 'p.yaml')).toMatchObject({
       isSaved: true,
       text: expect.stringMatching(/1 fault \(omitting 1 action/),
@@ -77,7 +77,7 @@ describe('kept is', () => {
     expect(loaded.ok && loaded.preset.events).toMatchObject([{ atMs: 750, action: kill }]);
   });
 
-  test('a preset whose faults come at the same moment without a dashboard, whoever came back since', async () => {
+  test('a preset whose fault occurs at the same event, even if the node restarted later', async () => {
     const atMs = 3_000;
     const restart = { type: 'restart', node: nodeId(1), wipe: false } as const;
     const tried = await feedAt('run3', 9_000, [
@@ -102,7 +102,7 @@ describe('kept is', () => {
     expect(untilKilled(again)).toEqual(untilKilled(before));
   });
 
-  test('a preset with what was changed for this run alone', async () => {
+  test('a preset with the settings that were overridden for this run', async () => {
     const withLoss = createRunSaver(installation, () => ['loss=20%']);
     expect(await withLoss({ what: 'preset', file: join(folder, 'loss.yaml') }, run)).toMatchObject({ isSaved: true });
     expect(textOf('loss.yaml')).toMatch(/^loss: 20%$/m);
@@ -110,18 +110,18 @@ describe('kept is', () => {
   });
 });
 
-describe('not kept is', () => {
+describe('the run saver refuses', () => {
   test.each([
     ['preset', { userRequests: [] }, /you injected no faults/],
     ['recording', { records: [] }, /nothing to save yet/],
-  ] as const)('a %s of nothing', async (what, changed, reason) => {
+  ] as const)('a %s that would be empty', async (what, changed, reason) => {
     const { isSaved, text } = await keep(what, 'nothing', changed as Partial<typeof run>);
     expect([isSaved, text]).toEqual([false, expect.stringMatching(reason)]);
     expect(existsSync(join(folder, 'nothing'))).toBe(false);
   });
 });
 
-test('the words of the command line keep the same, and the past is played and held', () => {
+test(':export and W request a save, and m starts and pauses playback', () => {
   const facts = factsOf(feed);
   const typed = (text: string) => [':', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter'];
   const state = stateAt(80, 24);

@@ -47,7 +47,7 @@ beforeEach(async () => {
     onExit = resolve;
   });
   const runner = new CommandRunner({
-    screen: {} as Screen, // Only what copies, suspends or draws anew asks for it.
+    screen: {} as Screen, // Only copy, suspend and redraw use the screen.
     saveFolder: '',
     openTarget,
     loadHomeEntries: async () => [],
@@ -62,7 +62,7 @@ beforeEach(async () => {
 });
 afterEach(() => store.close());
 
-/** Settles with a change of the screen. */
+/** Resolves once the condition holds. It is checked after each change of the store. */
 const until = (isThere: () => boolean): Promise<void> =>
   new Promise((resolve) => {
     const settle = (): void => void (isThere() && resolve());
@@ -78,7 +78,7 @@ test.each([
   ['replay typo.trace', 'there is no recording'],
   ['run4.yaml', 'there is no run4.yaml'],
   ['attach 127.0.0.1:1', 'there is no cluster'],
-])(':%s leaves the run as it is where nothing opens', async (typed, reason) => {
+])(':%s keeps the current run if the target cannot be opened', async (typed, reason) => {
   press(':', ...typed, 'enter', 'y');
   await until(() => store.state.notice !== null);
   expect(store.state).toMatchObject({ screen: 'run', openedTarget: presetPlace('duel'), notice: { text: reason } });
@@ -86,7 +86,7 @@ test.each([
   expect(deeds).toEqual(['found duel', 'started duel']);
 });
 
-test('another run is found, the open one ends, and only then the new one starts', async () => {
+test('the new run is looked up first, then the open run ends, and then the new run starts', async () => {
   press(':', ...'start run2', 'enter', 'y');
   await until(() => deeds.includes('started run2') && store.state.screen === 'run');
   expect(deeds.slice(2)).toEqual(['found run2', 'ended duel', 'started run2']);

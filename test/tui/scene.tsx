@@ -50,7 +50,7 @@ export function feedOf(records: readonly TraceRecord[]): RecordFeed {
   return feed;
 }
 
-/** The run after so much virtual time. At the pace that people watch, run2 has decided after ten seconds. */
+/** Returns a feed with the run up to virtual time `atMs`. At normal pace, run2 has decided after ten seconds. */
 export async function feedAt(
   preset: string,
   atMs: number,
@@ -117,7 +117,7 @@ export function stateAt(columns: number, rows: number, change: Partial<State> = 
   return { ...state, screen: 'run', openedTarget: presetPlace('run2'), ...change };
 }
 
-/** Presses keys by name, one after the other, and gathers what is to be done outside. */
+/** Presses keys by name in order. Returns the new state and the commands that the keys produced. */
 export function press(
   state: State,
   facts: RunFacts,
@@ -136,11 +136,11 @@ export function press(
   return { state: now, commands };
 }
 
-/** The same after the event that the state stands at. */
+/** Like `screenOf`, but at the past event `state.atEvent`. */
 export const pastScreenOf = (state: State, feed: RecordFeed, facts: RunFacts): readonly string[] =>
   screenOf(state, feed, facts, pastPanesOf(state, feed));
 
-/** Log and messages alone, which need no Ink: for tests that look at hundreds of events. */
+/** Returns only the log and message panes. They need no Ink, so tests can check hundreds of events quickly. */
 export function pastPaneRowsOf(state: State, feed: RecordFeed, facts: RunFacts): readonly string[] {
   const panes = pastPanesOf(state, feed);
   updatePanes(panes, state, facts);
@@ -172,7 +172,7 @@ export function screenOf(
   return canvas.rows({ state, facts, panes });
 }
 
-/** What Ink makes of a component. */
+/** Renders a component with Ink, and returns its rows. */
 const drawn = (component: ReactNode, columns: number): readonly string[] =>
   renderToString(<Box flexDirection="column">{component}</Box>, { columns }).split('\n');
 
@@ -217,14 +217,14 @@ export function misfitsOf(feed: RecordFeed, selected: NodeId, keySequences: read
   return misfits;
 }
 
-/** Columns of its widest row. */
+/** Returns the width of the widest row. */
 const widestOf = (screen: readonly string[]): number => Math.max(...screen.map(widthOf));
 
 const widths = new Map<string, number>();
-/** Letters, lines and arrows, none of which joins the one before it. */
+/** Matches text in which no character combines with the previous one: letters, box drawing and arrows. */
 const separate = /^[\x20-\x7e\u00a0-\u024f\u2010-\u20cf\u2100-\u27bf]*$/;
 
-/** Columns of a row. Each character is measured once: whole rows took most of the time of some tests. */
+/** Returns the width of a row. Widths are cached by character, since measuring whole rows made some tests slow. */
 export function widthOf(row: string): number {
   const text = stripVTControlCharacters(row);
   if (!separate.test(text)) return stringWidth(text);

@@ -58,16 +58,16 @@ describe('a paint', () => {
     expect(stdout.written).toEqual([]);
   });
 
-  test('of a full row erases nothing behind it, where its last column is', () => {
+  test('sends no erase after a full row, since that would erase its last column', () => {
     expect(diffRows([], ['x'.repeat(20)], 20)).not.toContain('\u001b[K');
     expect(diffRows([], ['x'.repeat(19)], 20)).toContain('\u001b[K');
   });
 
-  test('empties rows that are gone', () => {
+  test('clears rows that were removed', () => {
     expect(diffRows(['a', 'b'], ['a'], 20)).toBe('\u001b[2;1H\u001b[0m\u001b[0m\u001b[K');
   });
 
-  test('of a row too many leaves the last row alone, then and afterwards', () => {
+  test('ignores a row below the screen, so that it never overwrites the last row', () => {
     const { screen, stdout } = enteredScreen();
     screen.show(['1', '2', '3', '4', 'question', 'advice']);
     screen.show(['1', '2', '3', '4', 'answer']);
@@ -88,7 +88,7 @@ describe('a paint', () => {
     expect(stdout.written.join('')).not.toContain('old');
   });
 
-  test('after a resize draws every row anew', () => {
+  test('after a resize draws every row again', () => {
     const { screen, stdout } = enteredScreen();
     screen.show(['one', 'two']);
     screen.invalidate();
@@ -99,7 +99,7 @@ describe('a paint', () => {
 });
 
 describe('the terminal', () => {
-  test('is given back once: screen, cursor, wrapping, pastes', () => {
+  test('is restored exactly once: screen, cursor, wrapping and paste mode', () => {
     const { screen, stdout } = enteredScreen();
     screen.restore();
     screen.restore();
@@ -107,7 +107,7 @@ describe('the terminal', () => {
     for (const sequence of sequences) expect(stdout.restored().split(`\u001b[${sequence}`).length).toBe(2);
   });
 
-  test('is not garbled by what others write: that is kept for later', () => {
+  test('does not receive stray output, which is buffered until it is restored', () => {
     const { screen, stdout, stderr } = enteredScreen();
     stdout.written.length = 0;
     stderr.terminal.write('a warning\n');
@@ -118,7 +118,7 @@ describe('the terminal', () => {
     expect(stderr.written).toEqual(['after']);
   });
 
-  test('takes a copy as OSC 52', () => {
+  test('receives copied text as OSC 52', () => {
     const { screen, stdout } = enteredScreen();
     stdout.written.length = 0;
     screen.copyToClipboard('grüße');

@@ -58,7 +58,7 @@ describe('under a thousand batches a second', () => {
     expect(counts.commits).toBeLessThanOrEqual(4);
   });
 
-  test('React draws the facts of the moment', () => {
+  test('React draws the current facts', () => {
     const { store, feed, counts } = createStore();
     vi.advanceTimersByTime(1_500);
     counts.commits = 0;
@@ -99,7 +99,7 @@ describe('the feed', () => {
     expect(feed.eventLog.dropped).toBeGreaterThan(0);
   });
 
-  test('puts the rows of log and messages into the order of time, and those that are there stay', () => {
+  test('sorts log lines by time, and never reorders lines that it has already added', () => {
     const { store, feed } = createStore();
     const texts = (): readonly string[] => feed.eventLog.lines.map(({ id, text }) => `${id} ${text}`);
     feed.addRecords([note(40), note(90)]);
@@ -114,7 +114,7 @@ describe('the feed', () => {
     store.close();
   });
 
-  test('hands on what a fold throws instead of losing it', () => {
+  test('reports an error that a view throws', () => {
     const errors: unknown[] = [];
     const feed = new RecordFeed(
       () => {},
@@ -129,7 +129,7 @@ describe('the feed', () => {
 describe('a view that is frozen', () => {
   const texts = (store: Store): readonly string[] => store.panes.eventLogFold.lines.map(({ text }) => text);
 
-  test('stays as it was while records go on being collected, and returns to all of them', () => {
+  test('does not change while records arrive, and E shows all of them', () => {
     const { store, feed } = createStore();
     feed.addRecords([note(1), note(2), note(3)]);
     vi.advanceTimersByTime(250);
@@ -149,7 +149,7 @@ describe('a view that is frozen', () => {
     store.close();
   });
 
-  test('is left with the run that it is of', () => {
+  test('is reset when another run opens', () => {
     const { store, feed } = createStore();
     feed.addRecords([note(1), note(2)]);
     vi.advanceTimersByTime(250);

@@ -29,7 +29,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('a storm of signals draws the screen once', () => {
+test('a burst of signals draws the screen once', () => {
   for (let count = 0; count < 100; count++) {
     process.emit('SIGWINCH');
     process.emit('SIGCONT');

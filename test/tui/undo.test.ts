@@ -15,7 +15,7 @@ import { FaultyRun } from './faulty-run.js';
 const inForce = ({ facts }: FaultyRun): readonly string[] =>
   faultsInForce(facts).map((known) => faultCommandText(known, nodesOf(facts)));
 
-test('every fault that is typed is in force, and each U takes the latest away', () => {
+test('every typed fault takes effect, and each U undoes the latest one', () => {
   const run = new FaultyRun();
   const typed = [
     'loss 20%',
@@ -39,7 +39,7 @@ test('every fault that is typed is in force, and each U takes the latest away', 
   expect(run.press('U').notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
-test('whatever was done to the network, as many undos lead back to the beginning', () => {
+test('undoing any sequence of fault changes restores the initial faults', () => {
   fc.assert(
     fc.property(fc.array(fault, { maxLength: 6 }), fc.array(fc.nat(10), { maxLength: 3 }), (faults, lifts) => {
       const run = new FaultyRun();
@@ -54,7 +54,7 @@ test('whatever was done to the network, as many undos lead back to the beginning
   );
 });
 
-test('a node that was killed here is brought back, unless somebody did so already', () => {
+test('U restarts a killed node, unless another user has already restarted it', () => {
   const run = new FaultyRun();
   run.command('kill a2');
   expect(run.press('U').notice).toBe('Restarted a2 from its disk, to undo the kill.');
@@ -64,8 +64,8 @@ test('a node that was killed here is brought back, unless somebody did so alread
   expect(run.press('U').notice).toBe('Nothing to undo: a3 is already running again.');
 });
 
-describe('what somebody else does meanwhile', () => {
-  test('stays when ours is added and when it is undone', () => {
+describe('a concurrent change by another user', () => {
+  test('is kept when our fault is added and when it is undone', () => {
     const run = new FaultyRun();
     run.command('cut p0 -> a3');
     run.fromElsewhere({
@@ -79,7 +79,7 @@ describe('what somebody else does meanwhile', () => {
     expect(inForce(run)).toEqual(['loss 40% all -> a2', 'partition p0 | p1']);
   });
 
-  test('may take ours away: then nothing is undone, and the next U goes further back', () => {
+  test('may remove our fault: U then undoes nothing, and the next U goes further back', () => {
     const run = new FaultyRun();
     run.command('cut p0 -> a3').command('reorder 30%');
     run.fromElsewhere({
@@ -93,7 +93,7 @@ describe('what somebody else does meanwhile', () => {
     expect(inForce(run)).toEqual([]);
   });
 
-  test('may plan another crash: ours is not taken for it', () => {
+  test('may replace our planned crash: U then keeps their crash', () => {
     const run = new FaultyRun();
     run.command('crash a3 torn accept');
     run.fromElsewhere({ type: 'plan-crash', node: a3, crash: { point: 'before-send', on: 'promise', nth: 2 } });
@@ -112,7 +112,7 @@ test('requests in a row build on each other before the first one shows in the re
   expect(inForce(run)).toEqual(['cut proposers -> a3', 'reorder 30%']);
 });
 
-test('a request that is refused is no ground to build on', () => {
+test('a refused request affects neither later requests nor undo', () => {
   const run = new FaultyRun();
   run.refuses = 'the run has ended';
   run.command('cut p0 -> a3');
@@ -124,7 +124,7 @@ test('a request that is refused is no ground to build on', () => {
   expect(run.notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
-test('what changed nothing is nothing to undo', () => {
+test('a command that changed nothing adds no undo step', () => {
   const run = new FaultyRun();
   run.command('cut p0 -> a3').command('cut p0 -> a3').command('loss 0%');
   run.press('U');
@@ -133,7 +133,7 @@ test('what changed nothing is nothing to undo', () => {
   expect(run.notice).toBe('There is nothing to undo: you have set no fault from this dashboard.');
 });
 
-test('healing takes faults of the network away and leaves those of processes', () => {
+test('heal removes network faults, and keeps the faults of nodes', () => {
   const run = new FaultyRun();
   run.command('cut p0 -> a3').command('partition p0 | p1').command('lie a2').command('heal');
   expect(inForce(run)).toEqual(['lie a2']);
@@ -142,7 +142,7 @@ test('healing takes faults of the network away and leaves those of processes', (
   expect(inForce(run)).toEqual(['cut p0 -> a3', 'partition p0 | p1', 'lie a2']);
 });
 
-test('honest, spare and undo are refused where there is nothing of the kind', () => {
+test('commands that are malformed or have nothing to act on are refused', () => {
   const run = new FaultyRun();
   for (const [text, reason] of [
     ['honest a2', 'a2 has an honest disk.'],

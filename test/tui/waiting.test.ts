@@ -1,4 +1,4 @@
-/** Nodes that wait are seen waiting: for what, and for how long on the clock of the screen. */
+/** The screen shows what each waiting node waits for, and for how long at the current pace. */
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
@@ -31,13 +31,13 @@ test('the table shows the tokens of the ring election, and then the retries of c
   expect(await textAt('run2', 3_000)).toMatch(/c11 +retry \ds asks 55/);
 });
 
-test('small cells name their figures', async () => {
+test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
   expect(text).toMatch(/1 check pending[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
   expect(await textAt('replicas', 300, [], 40)).toMatch(/c3 .* 0\/1 done/);
 });
 
-test('a delay is as long as the pace makes it', () => {
+test('a delay is shown scaled by the pace', () => {
   expect(delayTexts(300, 300, 'normal')).toEqual(['6 s', ' (300 ms at full pace)']);
   expect(delayTexts(10, 20, 'fast')).toEqual(['40 to 80 ms', ' (10 to 20 ms at full pace)']);
   expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);

@@ -29,7 +29,7 @@ const records: TraceRecord[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-whole-log-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Later messages are lost before earlier ones, or arrive before them. */
+/** Faults that make the outcomes of messages occur in a different order than their sends. */
 const troubles: FaultRule = {
   from: null,
   to: null,
@@ -53,14 +53,14 @@ beforeAll(async () => {
   }
 });
 
-/** Every line of the run, as if all were held. */
+/** Returns all log lines of the run, without a memory limit. */
 function allLines() {
   const chronicle = createEventLog(Number.POSITIVE_INFINITY);
   for (const record of records) chronicle.fold(record);
   return chronicle.lines;
 }
 
-/** The same of messages, with what became of each in the end. */
+/** Returns all messages of the run except routine ones, each with its final outcome. */
 function allMessages() {
   const view = createMessagesView(Number.POSITIVE_INFINITY);
   for (const record of records) view.fold(record);
@@ -98,7 +98,7 @@ function open() {
     store.handleKeyPresses(keys);
     await work;
   };
-  /** Whenever there is something to be drawn, with React or without it. */
+  /** Calls the listener on every draw, with or without React. */
   const onDraw = (listener: () => void): void => {
     tell = listener;
     store.subscribe(listener);
@@ -106,7 +106,7 @@ function open() {
   return { store, feed, press, onDraw };
 }
 
-test('a search goes back line by line beyond what is held, to the first one, and forward again', async () => {
+test('a search goes back past the lines in memory to the first match, and forward again', async () => {
   const { store, feed, press } = open();
   expect(feed.eventLog.dropped).toBeGreaterThan(500);
   const expected = allLines().filter(({ text, level }) => level !== 'debug' && text.includes('pre-empted'));
@@ -127,7 +127,7 @@ test('a search goes back line by line beyond what is held, to the first one, and
   expect(store.panes.eventLog.chosen?.id).toBe(expected[1]?.id);
 });
 
-test('a filter shows the lines that it keeps from all of the run', async () => {
+test('a filter shows the matching lines of the whole run', async () => {
   const { store, press, onDraw } = open();
   const expected = allLines().filter(({ text, level }) => level !== 'debug' && text.includes('pre-empted'));
   const isWhole = new Promise<void>((resolve) => {
@@ -151,7 +151,7 @@ describe.each([
 ] as const)('messages by %s', (_, words, isWanted) => {
   const isOlder = ({ id }: MessageView): boolean => id < allMessages().length - 2 * messagesMax;
 
-  test('a search finds each from all of the run, back to the first one, and forward again', async () => {
+  test('a search finds every match in the whole run, backward and forward', async () => {
     const { store, feed, press } = open();
     expect(feed.messages.dropped).toBeGreaterThan(500);
     const expected = allMessages().filter(isWanted);
@@ -166,7 +166,7 @@ describe.each([
         if (store.state.notice?.tone === 'warning') break;
         const { chosen } = store.panes.messages;
         found.push(chosen?.id);
-        // The screen shows it as what it was looked for.
+        // The message still matches the search words at the shown event.
         expect(chosen !== null && messageHasWords(chosen, words, store.facts)).toBe(true);
       }
       return found;
@@ -178,7 +178,7 @@ describe.each([
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });
 
-  test('a filter shows those that it keeps from all of the run', async () => {
+  test('a filter shows the matching messages of the whole run', async () => {
     const { store, press, onDraw } = open();
     const isWhole = new Promise<void>((resolve) => {
       onDraw(() => {
@@ -210,7 +210,7 @@ test('a search in the past finds a message by what happened to it later, and sho
   expect(store.state.atEvent).toBe(before?.stateEvent);
 });
 
-test('a filter that was set in the past covers what came since, too', async () => {
+test('a filter that was set at a past event also covers later events', async () => {
   const { store, press, onDraw } = open();
   const isWhole = (): Promise<void> =>
     new Promise<void>((resolve) => {
@@ -245,7 +245,7 @@ test('the log is saved whole, up to the event on the screen', async () => {
   }
 });
 
-test('Esc ends it, and says how much was written', async () => {
+test('Esc stops saving the log, and the notice says how many lines were written', async () => {
   const { store, feed } = open();
   const saving = saveEventLog(store, feed.timeline, folder);
   expect(store.state.backgroundSearch?.text).toMatch(/^Saving the log/);

@@ -13,7 +13,7 @@ const facts = factsOf(feed);
 const plain = (rows: readonly string[]): readonly string[] =>
   rows.map((row) => row.replaceAll(stylePattern, '').trimEnd());
 
-test('an event is told whole, and nothing below it moves from one event to the next', () => {
+test('the header shows an event in full, and the table does not move between events', () => {
   const tableAt = new Set<number>();
   let wrapped = 0;
   for (let event = 1; event <= feed.timeline.total; event += 7) {
@@ -30,7 +30,7 @@ test('an event is told whole, and nothing below it moves from one event to the n
   expect([...tableAt]).toEqual([4]);
 });
 
-test('what a run teaches ends with a whole clause', async () => {
+test('a shortened preset description ends with a whole clause', async () => {
   for (const name of ['run3', 'skip-slot', 'multicast-catch-up', 'run']) {
     const { teaches } = await presetNamed(name);
     const told = factsOf(await feedAt(name, 60_000));
@@ -42,7 +42,7 @@ test('what a run teaches ends with a whole clause', async () => {
   }
 });
 
-test('a question has as many rows as it needs, and the panes give way', () => {
+test('a question takes as many rows as it needs, and the panes shrink', () => {
   const text =
     'Restart r2 with its disk wiped? It comes back as a newcomer without a vote; members add 2 seats it anew.';
   const state = stateAt(80, 24, { overlay: { type: 'question', text, onYes: [], interruptMeansYes: false } });
@@ -54,7 +54,7 @@ test('a question has as many rows as it needs, and the panes give way', () => {
   ]);
 });
 
-describe('behind :', () => {
+describe('the : command line', () => {
   const adviceOn = (typed: string, state: State = stateAt(80, 24), change: Partial<RunFacts> = {}): string => {
     const seen = { ...facts, ...change };
     const asked = press(state, seen, ':', ...typed).state;
@@ -62,7 +62,7 @@ describe('behind :', () => {
     return (plain(footerRows(asked, seen))[1] ?? '').trim();
   };
 
-  test('stand examples of what means something where one is', () => {
+  test('suggests examples that fit the current screen', () => {
     expect(adviceOn('')).toBe('Try "kill p0", "pause p0" or "faults"; Tab completes, ? lists all.');
     expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(
       /^Try "run2", "sim duel", "play case-1" or "tour";/,
@@ -70,7 +70,7 @@ describe('behind :', () => {
     expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Try "filter decided" or "export svg"/);
   });
 
-  test('stands what may come next, and nodes only where one is meant', () => {
+  test('suggests the next word, and suggests nodes only if a node is expected', () => {
     expect(adviceOn('kill ')).toBe('kill NODE: p0, a1, a2, a3, l4, c5, c6, c7, c8');
     expect(adviceOn('kill a')).toBe('kill NODE: a1, a2, a3');
     expect(adviceOn('kill a1')).toBe('kill NODE');

@@ -26,13 +26,13 @@ describe('a window that follows', () => {
     expect(shown(window, 3)).toEqual([10, 11, 12]);
   });
 
-  test('takes items once, however often it looks', () => {
+  test('adds each item once, however often it is updated', () => {
     const window = windowOn(items(0, 4));
     window.update(items(0, 4), '', all);
     expect(window.page(9).matchCount).toBe(5);
   });
 
-  test('forgets what the list behind dropped', () => {
+  test('drops the items that the underlying list dropped', () => {
     const window = windowOn(items(0, 99));
     window.update(items(90, 110), '', all);
     expect(window.page(1000).items.length).toBe(21);
@@ -49,7 +49,7 @@ describe('a paused window', () => {
     expect(before.at(-1)).toBe(49);
   });
 
-  test('counts what came since', () => {
+  test('counts the items that were added since the pause', () => {
     const window = windowOn(items(0, 9));
     window.pause();
     window.update(items(0, 14), '', all);
@@ -57,7 +57,7 @@ describe('a paused window', () => {
     expect(window.newer).toBe(5);
   });
 
-  test('is filled downwards by what came since, where it began with few items', () => {
+  test('fills its empty rows with items that were added since the pause', () => {
     const window = windowOn(items(0, 2));
     window.moveCursor(-1, 10);
     window.update(items(0, 20), '', all);
@@ -71,7 +71,7 @@ describe('a paused window', () => {
     expect(seen(7)).toEqual(['0', '1', '2', '3', '4', '4 wrapped', '5']);
   });
 
-  test('goes on into what came since when scrolled down', () => {
+  test('scrolls down into items that were added since the pause', () => {
     const window = windowOn(items(0, 9));
     window.pause();
     window.update(items(0, 14), '', all);
@@ -105,7 +105,7 @@ describe('searching', () => {
     expect(shown(window, 1)).toEqual([90]);
   });
 
-  test('says when there is no match, and stays', () => {
+  test('returns false if there is no match, and keeps following', () => {
     const window = windowOn(items(0, 9));
     expect(window.findNext(() => false, -1)).toBe(false);
     expect(window.follows).toBe(true);

@@ -1,3 +1,4 @@
+/** The usage of each application: its operations, their completion, and the names that completion remembers. */
 import { describe, expect, test } from 'vitest';
 import { appNames } from '../../src/paxos/app.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';

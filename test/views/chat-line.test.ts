@@ -11,7 +11,7 @@ test.each([
   'one\ttwo',
   '  indented',
   '/usr/bin is a folder',
-])('%j is said as it is', (line) => {
+])('%j is sent as plain text', (line) => {
   expect(parseChatLine(line)).toEqual({ type: 'text', text: line });
 });
 
@@ -25,11 +25,11 @@ test.each([
   expect(parseChatLine(line)).toEqual({ type: 'operation', text });
 });
 
-test('a command is said with /say before it', () => {
+test('/say sends a command as plain text', () => {
   expect(parseChatLine('/say /history 5')).toEqual({ type: 'text', text: '/history 5' });
 });
 
-test('only what begins with a mark is completed', () => {
+test('only input that begins with a slash is completed', () => {
   expect(completeChatCommand('/h')).toEqual([['/history ', '/help'], '/h']);
   expect(completeChatCommand('h')).toEqual([[], 'h']);
 });

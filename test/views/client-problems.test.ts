@@ -47,12 +47,12 @@ describe('an operation', () => {
     expect(problem(value, client)).toBe(expected);
   });
 
-  test('has no proposer of its own', () => {
+  test('is refused if it names a proposer', () => {
     expect(problem('put a 1', null, 1)).toBe('r1 is not a proposer');
   });
 });
 
-test('a load is for clients of a log', () => {
+test('a load is allowed only for clients of a log, with at least one pending operation', () => {
   const problem = (configuration: ClusterLayout, client: number | null, workload: Workload | null) =>
     problemOfLoad(configuration, { type: 'load', client: client === null ? null : nodeId(client), workload });
   expect(problem(ofLog, null, load)).toBeNull();

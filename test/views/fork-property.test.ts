@@ -20,11 +20,11 @@ import { createMessagesView } from '../../src/views/messages.js';
 import { createClusterView } from '../../src/views/cluster-view.js';
 import { PendingSubmissions, VoteTracker } from '../../src/views/sentences/decree-tracker.js';
 
-/** Few, so that the lists let go of old ones. */
+/** Small, so that the lists drop old entries. */
 const linesMax = 60;
 const nodes = 8;
 
-/** What is kept of a fold, as far as anybody can see it. */
+/** The operations of a view under test. `seen` returns its observable state. */
 type Fold<State> = {
   readonly fresh: () => State;
   readonly fold: (state: State, record: TraceRecord) => void;
@@ -32,7 +32,7 @@ type Fold<State> = {
   readonly seen: (state: State) => unknown;
 };
 
-/** Its kind of state stays in here. */
+/** A check of one view. The function hides the type of the view's state. */
 type Check = (records: readonly TraceRecord[], at: number) => void;
 
 function checkOf<State>({ fresh, fold, fork, seen }: Fold<State>): Check {
@@ -112,7 +112,7 @@ const checks: Readonly<Record<string, Check>> = {
 
 const copied = <Item extends object>(items: readonly Item[]): readonly Item[] => items.map((item) => ({ ...item }));
 
-/** Two rivals, p0 and p1, whom someone with a hand on everything disturbs. */
+/** Returns the trace of a duel between p0 and p1 with all kinds of faults. */
 function disturbed(preset: Preset, seed: number): readonly TraceRecord[] {
   const records: TraceRecord[] = [];
   const onRecord = (record: TraceRecord): void => void records.push(record);
@@ -154,7 +154,7 @@ function disturbed(preset: Preset, seed: number): readonly TraceRecord[] {
   return toldLate(records, nodeId(0));
 }
 
-/** Of a vote under way or of a duel: what follows changes what was remembered. */
+/** Returns true for a received promise or vote, or a pre-emption. Later records change the state that these leave. */
 const tells = (record: TraceRecord): boolean =>
   record.kind === 'step' &&
   ((record.input.type === 'message' && ['promise', 'accepted'].includes(record.input.message.type)) ||
@@ -162,7 +162,7 @@ const tells = (record: TraceRecord): boolean =>
 
 const isPromise = (effect: Effect): boolean => effect.type === 'send' && effect.message.type === 'promise';
 
-/** As on live clusters: what one node reports comes after what others saw of it. */
+/** Delays the records of one node, as in a live cluster, so that receipts may come before their sends. */
 function toldLate(records: readonly TraceRecord[], late: NodeId): readonly TraceRecord[] {
   const places = records.map((record, index) => ({ record, place: index + (record.node === late ? 20 : 0) }));
   return places.sort((one, other) => one.place - other.place).map(({ record }) => record);
@@ -176,8 +176,8 @@ beforeAll(async () => {
   for (const seed of [1, 2, 3]) runs.push(disturbed(loaded.preset, seed));
 });
 
-describe('a fork goes on by itself', () => {
-  test.each(Object.entries(checks))('of %s', (_, check) => {
+describe('a fork continues independently of its original', () => {
+  test.each(Object.entries(checks))('for %s', (_, check) => {
     fc.assert(
       fc.property(fc.constantFrom(...runs), fc.nat(), fc.boolean(), (records, place, isTelling) => {
         const telling = records.flatMap((record, index) => (tells(record) ? index + 1 : []));
@@ -189,7 +189,7 @@ describe('a fork goes on by itself', () => {
   });
 });
 
-test('the runs have what could be shared: held copies, losses, and more lines than are kept', () => {
+test('the runs have state that forks could share: held copies, losses, and dropped lines', () => {
   for (const records of runs) {
     expect(records.length).toBeGreaterThan(linesMax * 3);
     const fates = records.flatMap((record) => (record.kind === 'fate' ? record.fate : []));

@@ -10,7 +10,7 @@ import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { createMessagesView } from '../../src/views/messages.js';
 import { verdictAlone } from '../sim/judged.js';
 
-/** So long a fork is followed before the next one is taken. */
+/** The number of records that a fork processes before the next fork is taken. */
 const stretch = 29;
 const linesMax = 200;
 
@@ -20,7 +20,7 @@ async function presetNamed(name: string): Promise<Preset> {
   return loaded.preset;
 }
 
-/** Clients of run3 wait for a key, so that nobody may have submitted anything. */
+/** Returns run3 with clients that have no value, so that nothing may have been submitted yet. */
 async function silentRun3(): Promise<Preset> {
   const preset = await presetNamed('run3');
   return { ...preset, clients: preset.clients.map((client) => ({ ...client, value: null })) };
@@ -36,7 +36,7 @@ test.each([
   ['run2', () => presetNamed('run2')],
   ['duel', () => presetNamed('duel')],
   ['run3 without values', silentRun3],
-])('in %s under faults', async (_, load) => {
+])('a fork matches its original in %s with random faults', async (_, load) => {
   const preset = await load();
   for (const seed of [1, 2]) {
     const whole = {

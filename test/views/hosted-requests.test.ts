@@ -1,3 +1,4 @@
+/** Parses the requests that a user types for hosted programs, and refuses invalid ones. */
 import { expect, test } from 'vitest';
 import type { HostedWorkloadName } from '../../src/paxos/hosted.js';
 import { parseRequest } from '../../src/views/hosted-words.js';

@@ -1,7 +1,8 @@
+/** The short and the long text for a message of a hosted program. */
 import { expect, test } from 'vitest';
 import { hostedMessageWords, shortHostedMessageWords } from '../../src/views/hosted-words.js';
 
-test('a node that sends all that it knows takes two lines of a diagram, and more where it is shown alone', () => {
+test('a long message is truncated to 90 characters in the short text, but not in the long one', () => {
   const body = JSON.stringify({ type: 'merge', set: Array.from({ length: 200 }, (_, element) => element) });
   expect(shortHostedMessageWords(body)).toHaveLength(90);
   expect(shortHostedMessageWords(body)).toMatch(/^merge set \[0,1,2,.*\.\.\.$/);

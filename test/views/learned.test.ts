@@ -18,7 +18,7 @@ const c1 = nodeInGroup('clients', 1);
 const l1 = nodeInGroup('learners', 1);
 const l2 = nodeInGroup('learners', 2);
 const preset = await presetNamed('multicast');
-/** A client of three values, and one of none. */
+/** A preset in which the first client has three values, and the second has none. */
 const small = {
   ...preset,
   clients: preset.clients.map((client, index) => ({
@@ -27,7 +27,7 @@ const small = {
   })),
 };
 
-/** A run by hand: who submits and prints what, and whose process ends. */
+/** A hand-written run: clients submit values, learners print them, and processes exit. */
 class Run {
   readonly view = createClusterView();
   #sequence = 0;
@@ -66,7 +66,7 @@ class Run {
     return this.#step(node, [{ type: 'chat-log', from, lines }]);
   }
 
-  /** It ran before anybody watched. */
+  /** Marks the node as already running before the dashboard attached. */
   beganBefore(node: NodeId): this {
     return this.#step(node, [{ type: 'snapshot', decree: slot, digest: 1, history: 1, installed: true }]);
   }
@@ -101,7 +101,7 @@ const killed: ProcessEvent = {
 } as const;
 
 describe('the three checks', () => {
-  test('count from what was watched where learners ran before, and then nothing is said to have failed', () => {
+  test('count from the attach if learners ran before it, and then only the order can fail', () => {
     const run = new Run().beganBefore(l1).beganBefore(l2).submits('7', '7', '9');
     run.prints(l1, 1_000, '7', '9').prints(l2, 1_000, '7');
     expect(run.checks).toEqual([
@@ -116,7 +116,7 @@ describe('the three checks', () => {
     );
   });
 
-  test('hold, with counts, once both learners printed all that was submitted, duplicates too', () => {
+  test('hold, with counts, once both learners have printed all submitted values', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
@@ -137,13 +137,13 @@ describe('the three checks', () => {
     });
   });
 
-  test('another order at one learner fails at once, with its first line', () => {
+  test('a different order at one learner fails at once, and names the first different line', () => {
     const run = new Run().submits('7', '7', '9').prints(l1, 0, '7', '9', '7').prints(l2, 0, '7', '7');
     expect(run.checks[0]).toBe('same order: Failed (l2 printed "7" instead of "9" in line 2)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('failed');
   });
 
-  test('a value that nobody submitted so often is open while its report may come, and fails at the end', () => {
+  test('a value that is printed more often than submitted is open, and fails at the end', () => {
     const run = new Run().submits('7').prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
     expect(run.checks[1]).toBe('only proposed: open (1 of 2 learned values was proposed; 1 unconfirmed)');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('open');
@@ -154,14 +154,14 @@ describe('the three checks', () => {
     );
   });
 
-  test('a value that is missing, or only planned, keeps the third one open, and it fails at the end', () => {
+  test('a missing or unsubmitted value keeps "all learned" open, and it fails at the end', () => {
     const run = new Run().submits('7', '7').acknowledges(2).prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
     expect(learnedExpectationState(run.view, 1, 1000).text).toBe('1 of 3 values still to be submitted');
     run.submits('9');
     expect(run.ends().checks[2]).toBe('all learned: Failed (l1 2, l2 2 of 3 values, "9" is missing)');
   });
 
-  test('a learner that comes back prints anew; one that is dead does not count', () => {
+  test('a restarted learner is counted from zero, and a killed learner is not counted', () => {
     const run = new Run()
       .submits('7', '7', '9')
       .acknowledges(3)
@@ -173,7 +173,7 @@ describe('the three checks', () => {
     expect(run.checks[2]).toBe('all learned: open (l1 3, l2 0 of 3 values)');
   });
 
-  test('what a client that ended had not heard of may be lost, and no more than that', () => {
+  test('only the unacknowledged values of a killed client may be lost', () => {
     const run = new Run().submits('7', '7', '9').acknowledges(2).process(c1, killed);
     run.prints(l1, 0, '7').prints(l2, 0, '7');
     expect(learnedExpectationState(run.view, 1, 1000).state).toBe('open');
@@ -185,7 +185,7 @@ describe('the three checks', () => {
   });
 });
 
-test('a fork goes on by itself, and neither sees what the other learns', () => {
+test('a fork and its original continue independently', () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom('7', '9')), fc.array(fc.constantFrom('7', '9', '1')), (one, other) => {
       const run = new Run().submits('7', '7', '9').prints(l1, 0, '7');

@@ -17,7 +17,7 @@ function logOf(records: readonly TraceRecord[]): string[] {
 
 const lastOf = (script: TraceScript): string | undefined => logOf(script.records).at(-1);
 
-test('that nothing is lost on purpose is news only where something was', () => {
+test('the log says that the network has no faults only if it had faults before', () => {
   const settings = (lossRatio: number) =>
     ({
       kind: 'faults',
@@ -29,7 +29,7 @@ test('that nothing is lost on purpose is news only where something was', () => {
   expect(lastOf(script)).toBe('the network has no faults');
 });
 
-test('a client is told what was chosen instead of its value, late or not', () => {
+test("the log names the value that was chosen instead of a client's own, even for a late client", () => {
   const script = TraceScript.decided();
   const late = { type: 'submit', decree, value: 'hello', proposer: p1 } as const;
   script.acts(c6, late);
@@ -50,7 +50,7 @@ test('a client is told what was chosen instead of its value, late or not', () =>
   expect(lastOf(first)).toBe('c6 learns the decision: x; its own value 99 was not chosen');
 });
 
-test('a replica that is watched from the middle on says what it holds, and is not said to be back', () => {
+test('a replica that ran before the attach is logged with its state, and not as restarted', () => {
   const script = new LogScript();
   const recovered = [{ type: 'log-promised', ballot: b('3.0') }] as const;
   const boot = { type: 'boot', incarnation: 2, canVote: true, session: 1, recovered, disk: '0'.repeat(16) } as const;
@@ -64,7 +64,7 @@ test('a replica that is watched from the middle on says what it holds, and is no
   ]);
 });
 
-test('what a client follows the chat with is told to those alone who want all', () => {
+test('the polling requests of a chat client are not logged at level info', () => {
   const script = new LogScript();
   const ask = (value: string, sequence: number): void => {
     script.step(
@@ -85,7 +85,7 @@ test('what a client follows the chat with is told to those alone who want all', 
   ]);
 });
 
-test('a run that was ended says so once', () => {
+test('the end of a run is logged without repeating its reason', () => {
   const script = new TraceScript().supervisor({ kind: 'end', reason: 'the run was ended' });
   expect(lastOf(script)).toBe('the run was ended');
 });

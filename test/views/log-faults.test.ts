@@ -12,8 +12,8 @@ function logOf({ records }: TraceScript): readonly string[] {
 
 const lastOf = (script: TraceScript): string | undefined => logOf(script).at(-1);
 
-describe('faults set by hand', () => {
-  test('a partition names its groups, and its end is news', () => {
+describe('faults that the user sets', () => {
+  test('a partition is logged with its groups, and its end is logged too', () => {
     const script = new TraceScript();
     const faults = (groups: readonly (readonly NodeId[])[]) =>
       lastOf(script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups } }));
@@ -31,7 +31,7 @@ describe('faults set by hand', () => {
     expect(lastOf(new TraceScript().process(a2, { type: 'crash-planned', crash }))).toBe(text);
   });
 
-  test('a plan that is taken back, and a disk that lies', () => {
+  test('a cancelled crash and a lying disk are logged', () => {
     const script = new TraceScript();
     script.process(a2, { type: 'crash-planned', crash: null });
     script.process(a2, { type: 'disk-lies', lies: true }).process(a2, { type: 'disk-lies', lies: false });

@@ -74,7 +74,7 @@ test.each([
   ['the node table', tableFold],
   ['slots', slotsFold],
   ['traffic', trafficFold],
-] as const)('%s', (_, fresh) => {
+] as const)('a fork of %s continues independently of its original', (_, fresh) => {
   const after = (records: readonly TraceRecord[]): Fold => {
     const fold = fresh();
     for (const record of records) fold.fold(record);
@@ -96,7 +96,7 @@ test.each([
   );
 });
 
-test('the simulated run has what could be shared: a change of the leader, and answers', () => {
+test('the simulated run has state that forks could share: a leader change, and answers', () => {
   const effects = (runs[1] ?? []).flatMap((record) => (record.kind === 'step' ? record.effects : []));
   expect(effects.filter(({ type }) => type === 'adopted').length).toBeGreaterThan(1);
   expect(effects.filter(({ type }) => type === 'respond').length).toBeGreaterThan(3);

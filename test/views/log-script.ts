@@ -81,7 +81,7 @@ export class LogScript extends TraceScript {
     for (const node of [r0, r1, r2]) this.acts(node, { type: 'configured', configuration: first });
   }
 
-  /** Phase 1 of `text` for all slots from `from` on, with the promises of r1 and another. */
+  /** Runs phase 1 of the ballot `text` for all slots from `from` on. The leader and one other replica promise. */
   leads(text: string, from: number, ...proposals: readonly Effect[]): void {
     const leader = ballot(text).node;
     const others = [r0, r1, r2].filter((node) => node !== leader);
@@ -125,7 +125,7 @@ export class LogScript extends TraceScript {
     };
   }
 
-  /** The leader proposes by itself. */
+  /** The leader of the ballot `text` proposes its own value for the slot. */
   offers(text: string, slot: number, value: string): StepRecord {
     return this.acts(ballot(text).node, this.proposal(text, slot, value));
   }
@@ -136,7 +136,9 @@ export class LogScript extends TraceScript {
     return this.acts(node, persist(record), send([ballot(text).node], vote));
   }
 
-  /** Accepted by both, counted by the leader, executed by all of `appliers`. */
+  /**
+   * Decides a slot: `voters` accept the value, the leader counts their votes, and the leader and `appliers` apply it.
+   */
   decides(text: string, slot: number, value: string, voters: readonly NodeId[], appliers: readonly NodeId[]): void {
     const leader = ballot(text).node;
     const votes = voters.map((voter) => this.votes(voter, text, slot, value));
@@ -150,7 +152,7 @@ export class LogScript extends TraceScript {
     }
   }
 
-  /** A user asks for one operation at c4 and is answered. */
+  /** The client c4 sends one operation of the user, and receives its result. */
   asks(sequence: number, operation: string, result: string): void {
     const invoke = { type: 'invoke', session: 77, sequence, operation } as const;
     this.step(c4, { type: 'propose', decree: slotOf(0), value: operation, proposer: null }, [invoke], null);

@@ -1,3 +1,4 @@
+/** The index that finds a message by its key, compared with a linear search. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
@@ -7,11 +8,11 @@ import { MessageIndex } from '../../src/views/message-index.js';
 
 type Sent = { readonly id: number; readonly key: MessageKey };
 
-test('a message is found by its key as long as it is kept, as by looking through all of them', () => {
+test('the index finds the same message as a linear search, until the message is dropped', () => {
   const step = fc.record({
     from: fc.integer({ min: 0, max: 2 }).map((node) => node as NodeId),
     incarnation: fc.integer({ min: 1, max: 2 }),
-    /** Parts that go to other nodes: between them lies mail to itself. */
+    /** The parts that go to other nodes. The gaps are messages that the node sent to itself. */
     parts: fc.subarray([0, 1, 2, 3, 4]),
     isToldTwice: fc.boolean(),
     forgotten: fc.integer({ min: 0, max: 4 }),

@@ -1,3 +1,4 @@
+/** The messages view: the state of each message from its send to its delivery or loss. */
 import { describe, expect, test } from 'vitest';
 import { ballotFormatterOf } from '../../src/paxos/configuration.js';
 import { send } from '../../src/paxos/effect.js';
@@ -49,7 +50,7 @@ const fateOf = (
   delayMs,
 });
 
-describe('messages that are held', () => {
+describe('held messages', () => {
   const sentByP0 = () => {
     const script = new TraceScript();
     return { script, sent: script.acts(p0, send(acceptors, prepare('1.0'))) };
@@ -59,7 +60,7 @@ describe('messages that are held', () => {
       ({ node, message, heldSinceMs }) => `${node} ${message?.type ?? 'unknown'} ${heldSinceMs}`,
     );
 
-  test('are listed by copy, the longest waiting first, until a step, a loss or the end of the process', () => {
+  test('are listed oldest first, until they are delivered or lost, or the receiver exits', () => {
     const { script, sent } = sentByP0();
     script.records.push(fateOf(sent, 1, a3, 'held'), fateOf(sent, 0, a2, 'held'), fateOf(sent, 2, a4, 'held'));
     expect(states(script.records)).toEqual(['2 held', '3 held', '4 held']);
@@ -73,7 +74,7 @@ describe('messages that are held', () => {
     expect(states(script.records)).toEqual(['2 lost', '3 delivered', '4 no receiver']);
   });
 
-  test('are held as often as they were duplicated, and a dropped copy is not the message', () => {
+  test('are listed once for each copy, and dropping one copy leaves the message held', () => {
     const { script, sent } = sentByP0();
     script.records.push(fateOf(sent, 0, a2, 'held'), fateOf(sent, 0, a2, 'held'), fateOf(sent, 0, a2, 'lost'));
     expect(heldIn(script.records)).toEqual(['2 prepare 50']);
@@ -83,7 +84,7 @@ describe('messages that are held', () => {
     expect(states(script.records)[0]).toBe('2 delivered');
   });
 
-  test('are named when their send is told later', () => {
+  test('get their type when the send is reported after the hold', () => {
     const { script, sent } = sentByP0();
     const held = fateOf(sent, 0, a2, 'held');
     const [run, ...rest] = script.records;
@@ -94,7 +95,7 @@ describe('messages that are held', () => {
   });
 });
 
-describe('what becomes of a message', () => {
+describe('the outcome of a message', () => {
   test('each copy is in flight until it arrives', () => {
     const script = new TraceScript();
     const sent = script.acts(p0, send(acceptors, prepare('1.0')));
@@ -145,7 +146,7 @@ describe('what becomes of a message', () => {
     expect(fold(script.records).messages).toMatchObject([{ state: 'refused', stateDetail: reason }]);
   });
 
-  test('there is no receiver, before or after it was sent, until a new process starts', () => {
+  test('a message has no receiver if that exits before or after the send, until it restarts', () => {
     const script = new TraceScript();
     script.acts(p0, send([a2], prepare('1.0')));
     script.exits(a2);
@@ -179,7 +180,7 @@ describe('late messages', () => {
     expect(fold(script.records).messages).toMatchObject([{ state: 'late', stateDetail: 'decree 0 is over' }]);
   });
 
-  test('a rejection is an answer, and its reason is noted', () => {
+  test('a rejected prepare counts as delivered, with the reason of the rejection', () => {
     const script = new TraceScript();
     const sent = script.acts(p0, send([a2], prepare('1.0')));
     script.hears(a2, sent, send([p0], { type: 'rejected', decree, ballot: b('1.0'), promised: b('1.1') }));
@@ -191,7 +192,7 @@ describe('late messages', () => {
 });
 
 describe('bounds', () => {
-  test('own mail is not a message', () => {
+  test('a message from a node to itself is not listed', () => {
     const script = new TraceScript();
     const sent = script.acts(a2, send([a2, a3], prepare('1.0')));
     script.hears(a2, sent);
@@ -199,7 +200,7 @@ describe('bounds', () => {
     expect(states(script.records)).toEqual(['3 delivered']);
   });
 
-  test('the oldest are let go of and counted, and ids keep rising', () => {
+  test('the oldest messages are dropped and counted, and ids keep rising', () => {
     const script = new TraceScript();
     for (let sends = 0; sends < 1000; sends++) script.acts(p0, send([a2], prepare('1.0')));
     const { messages, dropped } = fold(script.records, 100);
@@ -209,7 +210,7 @@ describe('bounds', () => {
   });
 });
 
-test('messages are described in the words of the field', () => {
+test('messages are described with the usual Paxos terms', () => {
   const said = [
     prepare('1.0'),
     promise('1.0', proposal('0.2', '55')),
@@ -244,7 +245,7 @@ describe('messages of a log', () => {
       .messages.filter(({ message }) => message.type === type)
       .map(({ state, stateDetail }) => [state, stateDetail]);
 
-  test('are late where they answer a lower ballot than its leader works on', () => {
+  test("are late if they answer a lower ballot than the receiver's current one", () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     const early = script.acts(r1, send([r0], vote('1.0')));
@@ -258,7 +259,7 @@ describe('messages of a log', () => {
     ]);
   });
 
-  test('are late where they answer a ballot that was pre-empted, and the one that says so is not', () => {
+  test('are late if they answer a pre-empted ballot, except for the rejection itself', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     const p2a = script.acts(r0, send([r1], asked('1.0')));
@@ -271,7 +272,7 @@ describe('messages of a log', () => {
     expect(seen(script, 'slot-accepted')).toEqual([['late', 'ballot 1.r0 was pre-empted']]);
   });
 
-  test('are late where they answer a client again', () => {
+  test('are late if they answer a client request that was already answered', () => {
     const script = new LogScript();
     const respond = { type: 'respond', session: 77, sequence: 1, result: 'ok' } as const;
     script.hears(c4, script.acts(r0, send([c4], answer)), respond);

@@ -9,7 +9,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 
 const a3 = nodeId(3);
 
-/** What each one is, in a word. */
+/** Returns a short name for a milestone record. */
 function wordOf(record: TraceRecord): string {
   if (record.kind === 'process') return `${record.event.type} ${record.subject}`;
   if (record.kind !== 'step') return record.kind;
@@ -17,7 +17,7 @@ function wordOf(record: TraceRecord): string {
   return record.effects.find(({ type }) => telling.includes(type))?.type ?? 'nothing';
 }
 
-test('a run without a rival, a kill, a restart and a change of faults', async () => {
+test('the election, the decision, process events and a change of faults are milestones', async () => {
   const loaded = await loadPreset('run3', { presetsFolder: 'presets', overrides: [] });
   if (!loaded.ok) expect.fail(loaded.reason);
   const milestones = new Milestones();

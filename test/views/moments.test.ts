@@ -31,7 +31,7 @@ test('a ballot and words are found at their first event, or at the next one', ()
   expect(findMoment(records, '1.r')).toBeNull();
 });
 
-test('a time is the last event up to it', () => {
+test('a time finds the last event at or before it', () => {
   const event = findMoment(records, '14ms') ?? 0;
   expect(records[event - 1]?.atMs).toBeLessThanOrEqual(14);
   expect(records[event]?.atMs).toBeGreaterThan(14);

@@ -1,3 +1,4 @@
+/** The cluster view behind the node table: the ballots, votes, process state and faults of each node. */
 import { describe, expect, test } from 'vitest';
 import { persist, send } from '../../src/paxos/effect.js';
 import { noFault } from '../../src/faults/settings.js';
@@ -32,10 +33,10 @@ const rowOf = (script: TraceScript, node: typeof a2) => fold(script.records).nod
 const roleFrom = (leader: typeof a2) =>
   ({ type: 'role', election: 1, leader, roles: { proposers: [p0], acceptors: [a2], learners: [l5] } }) as const;
 
-describe('a decision, row by row', () => {
+describe('the rows after a decision', () => {
   const script = TraceScript.decided();
 
-  test('who promised, accepted and decided what', () => {
+  test('show what each node promised, accepted and decided', () => {
     const { nodes, chosenProposal } = fold(script.records);
     const x = proposal('1.0', 'x');
     expect(nodes.get(p0)).toMatchObject({ label: 'p0', ballot: b('1.0'), ballotPhase: 'chosen', roles: ['proposer'] });
@@ -49,11 +50,11 @@ describe('a decision, row by row', () => {
     expect(chosenProposal).toEqual(x);
   });
 
-  test('copies are counted by sender and receiver', () => {
+  test('count the sent and received messages', () => {
     expect(rowOf(script, a2)).toMatchObject({ sentMessages: 3, receivedMessages: 2 });
   });
 
-  test('the next decree forgets all of it', () => {
+  test('are reset by the next decree', () => {
     const next = TraceScript.decided().supervisor({ kind: 'decree', decree: (decree + 1) as typeof decree });
     next.acts(a2, persist(onDiskPromise('9.0')));
     const view = fold(next.records);
@@ -73,7 +74,7 @@ test('a proposer prepares, is pre-empted, and proposes', () => {
 });
 
 describe('the election', () => {
-  test('whoever leads the latest election is the leader', () => {
+  test('the winner of the latest election is the leader', () => {
     const script = new TraceScript();
     script.acts(l5, { type: 'elected', election: 1 });
     expect(fold(script.records).leader).toBe(l5);
@@ -84,7 +85,7 @@ describe('the election', () => {
     expect([...view.nodes.values()].filter(({ isLeader }) => isLeader).map(({ label }) => label)).toEqual(['p1']);
   });
 
-  test('a node is assigned when it hears its role or START, unless it refuses', () => {
+  test('a node has its role once it receives a role message or START, unless it ignores that', () => {
     const script = new TraceScript();
     const told = script.acts(l5, send([p0, a2, a3], roleFrom(l5)));
     script.hears(p0, told);
@@ -126,7 +127,7 @@ describe('processes', () => {
     expect(rowOf(script.exits(a2, end), a2)).toMatchObject({ processState: state, pid: null, exitReason: exit });
   });
 
-  test('a node that comes back from its disk shows what it held', () => {
+  test('a node that restarts from its disk shows its recovered promise and vote', () => {
     const script = TraceScript.decided();
     script.exits(a2);
     script.restarts(a2, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x'), onDiskPromise('2.1')]);
@@ -154,7 +155,7 @@ describe('processes', () => {
     expect(rowOf(script, c6)).toMatchObject({ hasOriginalDisk: false, mustAbstain: false, decidedProposal: null });
   });
 
-  test('the dead are not waited for', () => {
+  test('a node that has exited is not counted among those that should learn the decision', () => {
     const script = TraceScript.decided();
     expect(fold(script.records)).toMatchObject({ decidedNodesCount: 2, decisionReceiversCount: 2 });
     expect(fold(script.exits(c6).records)).toMatchObject({ decidedNodesCount: 1, decisionReceiversCount: 1 });
@@ -162,7 +163,7 @@ describe('processes', () => {
 });
 
 describe('faults', () => {
-  test('loss of one node is its own, loss of all is the cluster’s', () => {
+  test('loss on the links of one node is shown for that node, and global loss for the cluster', () => {
     const rules = [
       { ...noFault, from: a2, lossRatio: 0.2 },
       { ...noFault, to: a2, lossRatio: 0.3 },
@@ -190,10 +191,10 @@ describe('faults', () => {
   });
 });
 
-describe('what is set on a node', () => {
+describe('configured faults', () => {
   const crash = { point: 'torn-persist', on: 'accept', nth: 1 } as const;
 
-  test('a planned crash is shown until its process is gone, or it is taken back', () => {
+  test('a planned crash is shown until the process exits or the crash is cancelled', () => {
     const script = new TraceScript(presetOf(small, { crashes: [{ node: a2, ...crash }] }));
     expect(rowOf(script, a2)?.nodeFaults).toEqual({ 'plan-crash': { type: 'plan-crash', crash } });
     expect(rowOf(script, a3)?.nodeFaults).toEqual({});
@@ -203,7 +204,7 @@ describe('what is set on a node', () => {
     expect(rowOf(script.process(a3, { type: 'crash-planned', crash: null }), a3)?.nodeFaults).toEqual({});
   });
 
-  test('a disk lies whichever process runs there', () => {
+  test('a lying disk is still shown after the process restarts', () => {
     const script = new TraceScript().process(a2, { type: 'disk-lies', lies: true }).exits(a2);
     script.process(a2, { type: 'spawned', pid: 2 });
     expect(rowOf(script, a2)?.nodeFaults).toEqual({ 'disk-lies': { type: 'disk-lies', lies: true } });
@@ -217,7 +218,7 @@ describe('what is set on a node', () => {
   });
 });
 
-test('pace, end and time are what was told last', () => {
+test('the pace, the end reason and the time come from the latest records', () => {
   const script = new TraceScript().supervisor({ kind: 'pace', pace: 'slow' });
   expect(fold(script.records)).toMatchObject({ pace: 'slow', endReason: null, lastRecordAtMs: 1 });
   expect(fold(script.supervisor({ kind: 'end', reason: 'stopped' }).records).endReason).toBe('stopped');

@@ -1,3 +1,4 @@
+/** printable() escapes control characters, so that untrusted text cannot control the terminal. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printable } from '../../src/views/printable.js';
@@ -15,11 +16,11 @@ test.each([
   ['line breaks and tabs', 'one\r\ntwo\tthree\u2028four', 'one\\r\\ntwo\\tthree\\u2028four'],
   ['text that runs backwards', 'a\u202eb\u2066c', 'a\\u202eb\\u2066c'],
   ['characters without width', 'a\u200bb\ufeffc', 'a\\u200bb\\ufeffc'],
-])('%s is written out', (_, text, expected) => {
+])('%s is escaped', (_, text, expected) => {
   expect(printable(text)).toBe(expected);
 });
 
-test('whatever comes in, no control character comes out', () => {
+test('the output never contains a control character, for any input', () => {
   const wild = fc.array(
     fc.oneof(fc.constantFrom('\u001b', '[', ']', '\u009b', '\u0007', '\u001b\\', '31m', 'P', '\n'), fc.string()),
   );

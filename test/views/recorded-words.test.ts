@@ -1,4 +1,4 @@
-/** Results and reasons are data. People are shown plainer words for them. */
+/** Results and reasons are stored data that must not change. Users are shown plainer words for them. */
 import { expect, test } from 'vitest';
 import { parseMembershipChange } from '../../src/paxos/log/membership.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';

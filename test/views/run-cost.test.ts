@@ -10,7 +10,7 @@ const sending = (atMs: number): TraceRecord =>
     effects: [{ type: 'send', to: [1, 2], message: { type: 'json', body: '{}' } }],
   }) as unknown as TraceRecord;
 
-test('a run had faults once somebody cut the network or started a program again', () => {
+test('hadFaults is true after a partition or a restart', () => {
   const record = (about: object): TraceRecord =>
     ({ node: null, incarnation: 1, sequence: 0, atMs: 0, ...about }) as TraceRecord;
   const spawned = (subjectIncarnation: number): TraceRecord =>
@@ -45,7 +45,8 @@ test('a value has spread once the latest read of every node shows it', () => {
   ]);
   for (const record of [...records.slice(0, 3), sending(2), ...records.slice(3), sending(20)]) cost.fold(record);
   const time = (ms: number) => ({ medianMs: ms, p95Ms: ms, p99Ms: ms, maxMs: ms });
-  // One message from node to node in five requests: the other receiver is a client, and the last message came later.
+  // One message between nodes for five requests. The other receiver is a client, and the last send is too late to
+  // count.
   expect(cost.cost()).toEqual({ messagesPerRequest: 0.2, answers: time(1), shownByAll: time(5) });
 });
 

@@ -23,7 +23,7 @@ const facts = (node: ProtocolEventsRecord['node'], list: ProtocolEventsRecord['f
   facts: list,
 });
 
-/** Slot, ballot, value, who accepted, decided or not, who executed. */
+/** Returns the slot, its ballot, its value, the voters, whether it is decided, and the nodes that applied it. */
 function rowOf(view: SlotsView, slot: number): unknown[] {
   const known = view.slotAt(slot);
   if (known === null) return [slot, 'hole'];
@@ -33,7 +33,7 @@ function rowOf(view: SlotsView, slot: number): unknown[] {
 }
 
 describe('slots', () => {
-  test('of a log that is watched from the middle on begin at the snapshot: what lies below is no hole', () => {
+  test('begin at the snapshot after a late attach, and earlier slots are not holes', () => {
     const snapshot = { type: 'snapshot', decree: slotOf(36), digest: 1, history: 2, installed: true } as const;
     const script = new LogScript();
     script.records.length = 0;
@@ -46,7 +46,7 @@ describe('slots', () => {
     expect(view.slotAt(36)).toBeNull();
   });
 
-  test('show what was taken over, the filled hole and who has what', () => {
+  test('show adopted values, the filled hole, and the nodes that accepted and applied each', () => {
     const view = slotsOf(LogScript.whole().records);
     expect([view.firstSlot, view.lastSlot, view.droppedSlots]).toEqual([0, 5, 0]);
     expect([0, 1, 2, 3, 4].map((slot) => rowOf(view, slot))).toEqual([
@@ -79,7 +79,7 @@ describe('slots', () => {
     expect(rowOf(slotsOf(script.records), 0)).toEqual([0, '2.1', 'x', [r1], false, []]);
   });
 
-  test('are known by digests alone at trace level decisions', () => {
+  test('have only digests, and no values, at trace level decisions', () => {
     const digest = digestOfText('x');
     const view = slotsOf([
       facts(r0, [{ type: 'proposed', ballot: b('1.0'), first: slotOf(0), digests: [digest, 7] }]),
@@ -92,7 +92,7 @@ describe('slots', () => {
     ]);
   });
 
-  test('are bounded, and those let go are counted', () => {
+  test('are bounded, and dropped slots are counted', () => {
     const script = new LogScript();
     for (let slot = 0; slot < 300; slot++) script.votes(r0, '1.0', slot, 'x');
     const view = slotsOf(script.records, 100);
@@ -103,7 +103,7 @@ describe('slots', () => {
     expect(view.slotAt(view.firstSlot - 1)).toBeNull();
   });
 
-  test('far ahead of all others let the others go', () => {
+  test('are dropped when a much higher slot appears', () => {
     const script = new LogScript();
     script.votes(r0, '1.0', 0, 'x');
     script.votes(r0, '1.0', 1_000_000, 'x');
@@ -119,7 +119,7 @@ describe('the node table', () => {
     return view;
   };
 
-  test('knows the leader, what each replica has, and what clients got', () => {
+  test('shows the leader, the progress of each replica, and the results of clients', () => {
     const view = tableOf(LogScript.whole().records);
     expect(view.leader).toBe(r1);
     expect(view.logView?.lastDecidedSlot).toBe(5);
@@ -130,7 +130,7 @@ describe('the node table', () => {
     expect(view.nodes.get(c4)?.client).toMatchObject({ invokedOperations: 1, answeredOperations: 1, lastResult: 'ok' });
   });
 
-  test('nobody leads once the leader is gone, or promised a higher ballot', () => {
+  test('shows no leader once the leader has exited or promised a higher ballot', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     expect(tableOf(script.records).leader).toBe(r0);

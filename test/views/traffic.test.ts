@@ -17,7 +17,7 @@ const step = (atMs: number, effects: StepRecord['effects']): StepRecord => ({
   cause: null,
 });
 
-/** Begun every 10 ms, each answered after so many milliseconds. */
+/** Returns the records of operations that start every 10 ms and are each answered after `tookMs`. */
 function loadOf(operations: number, tookMs: number): TraceRecord[] {
   const records: StepRecord[] = [];
   for (let sequence = 1; sequence <= operations; sequence++) {
@@ -34,7 +34,7 @@ function trafficOf(records: readonly TraceRecord[]): UpdatableTrafficView {
   return view;
 }
 
-test('percentiles are never below the truth and at most an eighth above it', () => {
+test('percentiles are never below the exact value, and at most an eighth above it', () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 50_000_000 }), { minLength: 1 }), fc.constantFrom(50, 99), (all, percent) => {
       const latencies = new LatencyHistogram();
@@ -59,7 +59,7 @@ describe('traffic', () => {
     expect([view.invokedOperations, view.answeredOperations, view.outstandingOperations]).toEqual([1_000, 1_000, 0]);
   });
 
-  test('has a figure for each second, quiet ones too, and none for the one under way', () => {
+  test('has an entry for each completed second, including idle ones', () => {
     const seconds = trafficOf(loadOf(150, 4)).lastSeconds(4_500, 10);
     expect(seconds.map(({ second, answered }) => [second, answered])).toEqual([
       [0, 99],
@@ -75,7 +75,7 @@ describe('traffic', () => {
     expect(first?.p99Us).toBeGreaterThanOrEqual(4_000);
   });
 
-  test('takes the counts of nodes that do not tell their steps', () => {
+  test('uses the count records of nodes that do not report their steps', () => {
     const counts = (sequence: number, answered: number): TraceRecord => ({
       kind: 'counts',
       node: c4,
@@ -97,7 +97,7 @@ describe('traffic', () => {
     expect(view.currentTraffic(600).p50Us).toBeLessThanOrEqual(900);
   });
 
-  test('operations of a client that died are no longer under way', () => {
+  test('no longer counts the operations of an exited client as pending', () => {
     const script = new LogScript();
     script.acts(c4, { type: 'invoke', session: 77, sequence: 1, operation: 'get x' });
     expect(trafficOf(script.records).outstandingOperations).toBe(1);

@@ -27,7 +27,7 @@ test.each([
   ['duel', null, ['p0 resends in', 'p1 backs off', 'c6 retries in', 'c6 asks p1 in', 'c7 asks in', 'c7 asks p0 in']],
   ['replicas', 0, ['r0 resends in', 'r1 election in', 'c3 retries in']],
   ['multicast', 1, ['p2 asks in', 'c1 retries in']],
-] as const)('of %s, whose node %s is killed: each wait ends within its time', async (name, killed, expected) => {
+] as const)('%s with node %s killed: each wait ends within its time', async (name, killed, expected) => {
   const session = await sessionOf(name);
   session.advanceTo(12_000);
   if (killed !== null) await session.request({ type: 'kill', node: nodeId(killed) });

@@ -1,4 +1,4 @@
-/** The search of the home: the first hit answers what students type. */
+/** The search on the home screen. The first result answers the question that a student types. */
 import { expect, test } from 'vitest';
 import { loadAllEntries } from '../../src/cli/dashboard/home-entries.js';
 import { installationAt } from '../../src/cli/installation.js';
@@ -236,11 +236,11 @@ test.each([
   expect(chosenEntry(withHomeFilter(home, typed))?.title).toBe(title);
 });
 
-test('a term opens a run that shows it', () => {
+test('the entry of a term refers to a question that demonstrates it', () => {
   expect(chosenEntry(withHomeFilter(home, 'what is a value'))?.teaches[1]).toContain('different values. Who wins?');
 });
 
-test('every key leads on: the last word may be incomplete', () => {
+test('the last word of a search may be incomplete', () => {
   const titles = shownEntries(withHomeFilter(home, 'major')).map((entry) => entry.title);
   expect(titles).toContain('Why is a majority enough? Why not wait for all?');
 });

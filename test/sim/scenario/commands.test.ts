@@ -1,10 +1,11 @@
+/** The commands of single-decree scenarios: their effects, their output and their error messages. */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const cluster = 'cluster proposers=2 acceptors=3 learners=1 clients=1';
 
-/** Replays the commands after a cluster of p0 p1 a2 a3 a4 l5 c6 and answers what the last one said. */
+/** Replays the commands on a cluster of p0 p1 a2 a3 a4 l5 c6, and returns the output of the last one. */
 function lastSaid(...commands: readonly string[]): string[] {
   const replay = replayScenario([cluster, ...commands].join('\n\n'), createMachine);
   if (!replay.ok) throw new Error(`${replay.line}: ${replay.reason}`);
@@ -21,7 +22,7 @@ function failure(...commands: readonly string[]): { line: number; reason: string
 const prepared = ['propose c6 value=x to=p0', 'deliver c6->p0 request'] as const;
 
 describe('the text of a scenario', () => {
-  test('a text of commands alone is filled in, and replaying that changes nothing', () => {
+  test('a replay adds the output to bare commands, and a second replay changes nothing', () => {
     const commands = `# Why.\n${cluster}\npropose c6 value=x\n\n# And then.\ndeliver all`;
     const filled = replayScenario(commands, createMachine);
     if (!filled.ok) throw new Error(filled.reason);
@@ -30,7 +31,7 @@ describe('the text of a scenario', () => {
     expect(replayScenario(filled.text, createMachine)).toMatchObject({ ok: true, text: filled.text });
   });
 
-  test('what the world says replaces what the text says', () => {
+  test('a replay replaces the written output with the actual output', () => {
     const replay = replayScenario(`${cluster}\n----\nnonsense\nmore of it\n\ntimers\n----\n`, createMachine);
     expect(replay.ok && replay.text).toBe(
       `${cluster}\n----\np0 p1 a2 a3 a4 l5 c6 are up and know their roles\n` +
@@ -39,7 +40,7 @@ describe('the text of a scenario', () => {
   });
 });
 
-describe('a fault is written as behind `:`, and read as version 0.1.0 wrote it', () => {
+describe('fault commands accept the syntax of the dashboard and that of version 0.1.0', () => {
   test.each([
     ['partition p0 a2 | p1 a3 a4', 'partition p0,a2 p1,a3,a4'],
     ['cut p0 -> a2', 'cut p0->a2'],
@@ -52,12 +53,12 @@ describe('a fault is written as behind `:`, and read as version 0.1.0 wrote it',
     expect(lastSaid(hold, ...prepared, 'deliver all prepare', 'held')).toEqual(['p0 -> a2 prepare 1.p0']);
   });
 
-  test('a refusal has no full stop, since it becomes a part of a sentence', () => {
+  test('an error message has no final full stop, since it becomes part of a sentence', () => {
     expect(failure('cut p0 -> a9').reason).toMatch(/^There is no node a9\. Choose from .*[^.]$/);
   });
 });
 
-describe('what the screen shows can be typed', () => {
+describe('commands accept messages as the screen shows them', () => {
   const said = (commands: readonly string[]): readonly string[] => {
     const replay = replayScenario(commands.join('\n\n'), createMachine);
     if (!replay.ok) throw new Error(`${replay.line}: ${replay.reason}`);
@@ -79,7 +80,7 @@ describe('what the screen shows can be typed', () => {
       ],
     ],
     ['a broadcast', ['cluster broadcast proposers=1 acceptors=3 learners=1 clients=1', 'submit c1 value=tea']],
-  ])('each line of in-flight delivers its message: %s', (_name, commands) => {
+  ])('drop accepts each line that in-flight prints: %s', (_name, commands) => {
     const lines = said([...commands, 'in-flight']);
     expect(lines.length).toBeGreaterThan(0);
     for (const line of lines) {
@@ -88,7 +89,7 @@ describe('what the screen shows can be typed', () => {
     }
   });
 
-  test('a message of a log goes by the name that the dashboard shows, and one line may name several receivers', () => {
+  test("deliver accepts the dashboard's name for a log message, and several receivers", () => {
     const commands = ['cluster replicas=3 clients=1', 'lead r0 with r1,r2', 'propose c3 value=put a 1 to=r0'];
     const answers = said([...commands, 'deliver c3->r0', 'deliver r0 -> r1, r2 accept 1.r0 slot 0']);
     expect(answers.filter((line) => / receives /.test(line))).toEqual([
@@ -98,17 +99,17 @@ describe('what the screen shows can be typed', () => {
   });
 });
 
-describe('a verdict', () => {
+describe('the verdict command', () => {
   const choice = ['deliver all prepare', 'deliver all promise', 'deliver all accept', 'deliver all accepted'];
 
-  test('is that all properties hold, of everything since the cluster came up', () => {
+  test('reports that all properties hold in a correct run', () => {
     expect(lastSaid('verdict')).toEqual(['all properties hold so far']);
     expect(lastSaid(...prepared, ...choice, 'crash a2', 'restart a2', 'verdict')).toEqual([
       'all properties hold so far',
     ]);
   });
 
-  test('names each violated property of a cluster with a quirk, once', () => {
+  test('names each property that a broken version violates, once', () => {
     const commands = [`${cluster} quirk=forgets-promise`, ...prepared, 'deliver all prepare', 'verdict'];
     const replay = replayScenario(commands.join('\n\n'), createMachine);
     expect(replay.ok && replay.blocks.at(-1)?.actualLines).toEqual([
@@ -116,20 +117,20 @@ describe('a verdict', () => {
     ]);
   });
 
-  test('says so where a message has no sender that is known', () => {
+  test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
       'not everything is known: 2 recorded events were caused by events that are missing from the recording',
     ]);
   });
 
-  test('is of the cluster that its quirks make: an unknown one is refused', () => {
+  test('is never reached if the cluster command names an unknown quirk', () => {
     const replay = replayScenario(`${cluster} quirk=forgets`, createMachine);
     expect(replay).toMatchObject({ ok: false, reason: 'unknown quirk "forgets" (see paxos-tui gallery)' });
   });
 });
 
 describe('a lenient replay', () => {
-  test('passes over what is not there, and says so', () => {
+  test('skips a command that matches no message, and reports that', () => {
     const commands = [cluster, ...prepared, 'deliver p0->a2 accept', 'deliver p0->a2 prepare'].join('\n\n');
     expect(replayScenario(commands, createMachine)).toMatchObject({ ok: false });
     const replay = replayScenario(commands, createMachine, true);
@@ -139,7 +140,7 @@ describe('a lenient replay', () => {
   });
 });
 
-describe('commands move the world by hand', () => {
+describe('commands for messages and timers', () => {
   test('deliver takes the first message that matches, or the n-th', () => {
     expect(lastSaid(...prepared, 'deliver p0->a3 prepare 1.p0')[0]).toBe('a3 receives prepare 1.p0 from p0');
     const twice = lastSaid(
@@ -151,7 +152,7 @@ describe('commands move the world by hand', () => {
     expect(twice[0]).toBe('a2 receives prepare 2.p0 from p0');
   });
 
-  test('accept is not taken for accepted', () => {
+  test('the type accept does not match an accepted message', () => {
     expect(failure('inject a2->l5 accepted 1.p0 = x', 'deliver a2->l5 accept').reason).toMatch(/^no message matches/);
   });
 
@@ -166,7 +167,7 @@ describe('commands move the world by hand', () => {
     );
   });
 
-  test('deliver everything goes on until nothing is in flight', () => {
+  test('deliver everything continues until nothing is in flight', () => {
     expect(lastSaid('propose c6 value=x to=p0', 'deliver everything', 'in-flight')).toEqual(['(nothing)']);
     const said = lastSaid('propose c6 value=x to=p0', 'deliver everything');
     expect(said).toContain('c6 receives decision 1.p0 = x from l5');
@@ -178,19 +179,19 @@ describe('commands move the world by hand', () => {
     expect(lastSaid(query, 'duplicate p0->a2 query', 'in-flight')).toEqual(['p0 -> a2 query', 'p0 -> a2 query']);
   });
 
-  test('a value may hold an equals sign', () => {
+  test('a value may contain an equals sign', () => {
     expect(lastSaid('propose c6 value=set x=5 y=6 to=p0')[0]).toBe('c6 is asked to propose set x=5 y=6 at p0');
   });
 
-  test('a timer runs out when it is told to, once', () => {
+  test('the timer command fires a timer that is set, and fails for one that is not', () => {
     const said = lastSaid(...prepared, 'timer p0 phase-resend 1.p0');
     expect(said[0]).toMatch(/^p0 handles timer phase-resend 1\.p0/);
     expect(failure('timer l5 learn-query', 'timer l5 learn-query [2]').reason).toContain('no timer of l5');
   });
 });
 
-describe('processes and disks by hand', () => {
-  test('a crash loses what its disk holds back, unless it was written', () => {
+describe('commands for processes and disks', () => {
+  test('a crash loses unsynced writes, unless the command says "written"', () => {
     const held = ['hold-disk a2', 'inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare'];
     expect(lastSaid(...held)).toEqual(['p0 -> a2 prepare 1.p0 waits']);
     expect(lastSaid(...held, 'crash a2', 'restart a2')).toEqual(['a2 starts with an empty disk']);
@@ -209,13 +210,13 @@ describe('processes and disks by hand', () => {
     expect(lastSaid(...paused, 'resume a2')[0]).toBe('a2 receives prepare 1.p0 from p0');
   });
 
-  test('nobody is found where a process is down', () => {
+  test('a message to a crashed node is not received', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'crash a2', 'deliver p0->a2 prepare')).toEqual([
       'p0 -> a2 prepare 1.p0 finds nobody',
     ]);
   });
 
-  test('a vote of a wiped acceptor is refused', () => {
+  test('a learner refuses the vote of an acceptor whose disk was wiped', () => {
     expect(lastSaid('restart a2 wiped', 'inject a2->l5 accepted 1.p0 = x', 'deliver a2->l5 accepted')).toEqual([
       'l5 refuses a datagram from a2: its sender has a new disk and may have forgotten its promises',
     ]);
@@ -230,7 +231,7 @@ describe('processes and disks by hand', () => {
     expect(said.at(-1)).toBe('a2 has crashed as planned, before-send');
   });
 
-  test('state tells what is on the disk, decree by decree', () => {
+  test('state prints the contents of the disk for each decree', () => {
     const said = lastSaid(
       'inject p0->a2 accept 1.p0 = x',
       'inject p0->a2 prepare 1.p0 in decree 1',
@@ -241,13 +242,13 @@ describe('processes and disks by hand', () => {
     expect(said).toEqual(['a2 holds accepted 1.p0 = x, promised 2.p0 in decree 1']);
   });
 
-  test('an election begins with a token of every node of the ring', () => {
+  test('an election begins with one token from each node of the ring', () => {
     const said = lastSaid('election', 'in-flight');
     expect(said.length).toBe(6);
     expect(said.every((line) => line.includes('token'))).toBe(true);
   });
 
-  test('a further decree is opened at every node', () => {
+  test('after open-decree, a new proposal belongs to the new decree', () => {
     const said = lastSaid('open-decree 1', 'propose c6 value=y to=p0', 'deliver all');
     expect(said).toContain('  persists round 1 in decree 1');
   });
@@ -268,7 +269,7 @@ describe('processes and disks by hand', () => {
   });
 });
 
-describe('what cannot be done is refused with its line', () => {
+describe('an invalid command fails with its line number', () => {
   test.each([
     ['destroy a2', 'unknown command "destroy", expected one of cluster, '],
     ['deliver p0->a2 prepare', 'no message matches "p0->a2 prepare"; in flight: nothing'],

@@ -25,12 +25,12 @@ function differencesOf(text: string): readonly AnswerDifference[] {
 const changed = (text: string): AnswerDifference | undefined => differencesOf(text)[0];
 
 describe('a scenario', () => {
-  test('that is as the world has it has no difference; nor has one without answers', () => {
+  test('has no difference if its output is correct or omitted', () => {
     expect(differencesOf(right)).toEqual([]);
     expect(differencesOf('cluster acceptors=1\n\npropose c3 value=x\n')).toEqual([]);
   });
 
-  test('with another line is told its number, the line and the one that came in its place', () => {
+  test('with a wrong line reports its number, the written line and the actual line', () => {
     expect(changed(right.replace('submits x to p0', 'submits x to p9'))).toMatchObject({
       line: 9,
       command: 'propose c3 value=x',

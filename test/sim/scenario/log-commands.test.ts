@@ -5,7 +5,7 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const cluster = 'cluster replicas=3 joiners=1 clients=1 app=kv';
 
-/** Replays the commands after a cluster of r0 r1 r2 r3 c4 and answers what the last one said. */
+/** Replays the commands on a cluster of r0 r1 r2 r3 c4, and returns the output of the last one. */
 function lastSaid(...commands: readonly string[]): readonly string[] {
   const replay = replayScenario([cluster, ...commands].join('\n\n'), createMachine);
   if (!replay.ok) throw new Error(`${replay.line}: ${replay.reason}`);
@@ -19,7 +19,7 @@ function failure(...commands: readonly string[]): string {
 }
 
 describe('lead', () => {
-  test('plays an election as a whole, and leaves nothing of it in flight', () => {
+  test('runs a whole election, and leaves none of its messages in flight', () => {
     expect(lastSaid('lead r0 with r1,r2')).toEqual([
       'r0 campaigns at 1.r0 from slot 0',
       'r1 follows 1.r0',
@@ -29,13 +29,13 @@ describe('lead', () => {
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
-  test('takes the promises of those that are named alone, of whom nobody hears a leader any more', () => {
+  test('collects promises only from the named replicas, even if they followed a leader', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
     expect(said).toContain('r2 leads at 2.r2 from slot 0 on, since r2 and r1 promised this ballot');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 
-  test('leaves in flight what the leader proposes', () => {
+  test("leaves the new leader's accept messages in flight", () => {
     const dead = ['drop all', 'lead r0', 'propose c4 value=put a 1', 'deliver c4->r0 invoke', 'deliver r0->r1 p2a'];
     expect(lastSaid(...dead, 'drop all', 'crash r0', 'lead r2 with r1', 'in-flight')).toEqual([
       'r2 -> r0 accept 2.r2 slot 0: put a 1',
@@ -43,7 +43,7 @@ describe('lead', () => {
     ]);
   });
 
-  test('is refused where no quorum would follow', () => {
+  test('fails if the replica cannot be elected, or the command is malformed', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
       'r0 could not start phase 1: it first asks the members for support, ' +
@@ -56,24 +56,24 @@ describe('lead', () => {
     expect(failure('lead r0 by r1')).toBe('expected "r0 with NODE,NODE"');
   });
 
-  test('is for logs', () => {
+  test('fails in a single-decree cluster', () => {
     const replay = replayScenario('cluster proposers=1 acceptors=3\n\nlead p0', createMachine);
     expect(replay).toMatchObject({ ok: false, reason: 'this command does not exist in a single-decree cluster' });
   });
 });
 
-test('another than the Seed may be the first to campaign', () => {
+test('a replica other than the bootstrap seed may be the first to campaign', () => {
   expect(lastSaid('campaign r1 with r0').at(-1)).toMatch(/^r1 campaigns at /);
 });
 
-test('campaign ends where the candidate has asked for promises', () => {
+test('campaign stops once the candidate has sent its prepare messages', () => {
   expect(lastSaid('drop all', 'lead r0', 'campaign r2 with r1', 'in-flight')).toEqual([
     'r2 -> r0 prepare 2.r2 slots from 0 on',
     'r2 -> r1 prepare 2.r2 slots from 0 on',
   ]);
 });
 
-test('quietly tells the milestones of a command, and does all of it', () => {
+test('quietly runs the whole command, but prints only its main events', () => {
   const asked = ['drop all', 'lead r0', 'propose c4 value=put a 1'];
   expect(lastSaid(...asked, 'quietly deliver everything')).toEqual([
     'r0 proposes 1.r0 = put a 1 in slot 0, its own value',
@@ -88,15 +88,15 @@ test('quietly tells the milestones of a command, and does all of it', () => {
   );
 });
 
-test('filled makes an operation long', () => {
+test('filled= pads an operation to the given length', () => {
   const asked = ['drop all', 'lead r0', 'propose c4 value=put a 1 filled=5000 to=r0'];
   expect(lastSaid(...asked)).toContain('  c4 -> r0 client-request put a 1…');
   const read = ['quietly deliver everything', 'propose c4 value=append a 2', 'quietly deliver everything'];
-  // Of 5000 characters six are "put a ".
+  // The value has 5000 characters minus the six of "put a ", plus the appended one.
   expect(lastSaid(...asked, ...read)).toContain('c4 gets ok, 4995 characters');
 });
 
-test('a no-op may be put into flight by hand', () => {
+test('inject accepts a no-op as the value of a slot, but no operation', () => {
   expect(lastSaid('inject r0->r1 p2a 1.r0 slot 3: no-op')).toEqual(['r0 -> r1 accept 1.r0 slot 3: no-op']);
   expect(failure('inject r0->r1 p2a 1.r0 slot 3: put a 1')).toContain('accept BALLOT slot N: no-op');
 });

@@ -5,7 +5,7 @@ import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const begin = 'cluster proposers=1 acceptors=3 learners=1 clients=1';
-/** Commands that can be done at any time, and comments. */
+/** Commands that are valid at any time, and a comment. */
 const written = [
   'propose c5 value=tea',
   'deliver everything',
@@ -20,12 +20,12 @@ const written = [
   '# said by people',
 ] as const;
 
-/** The answer that stands below a command: none, the right one, or one of another time, cut off anywhere. */
+/** The output below a command: missing, correct, or the first few lines of an outdated one. */
 const answers = fc.record({
   kind: fc.constantFrom('none', 'right', 'old'),
   lines: fc.nat(6),
   separator: fc.constantFrom('----', '---- ', '----\t'),
-  /** What follows: the next command at once, or a blank line that may hold spaces. */
+  /** The lines before the next command: none, or blank lines that may contain whitespace. */
   gap: fc.constantFrom([], [''], ['  '], ['', '\t', '']),
   isSpaced: fc.boolean(),
 });
@@ -36,7 +36,7 @@ const old = [
   'agreement is violated: x and y',
 ];
 
-test('commands and comments stand there after the answers are written, and writing these again changes nothing', () => {
+test('a replay keeps all commands and comments, and a second replay changes nothing', () => {
   const entries = fc.array(fc.tuple(fc.constantFrom(...written), answers), { maxLength: 8 });
   const property = fc.property(entries, answers, (rest, first) => {
     const commands = [begin, ...rest.map(([line]) => line)];
@@ -58,12 +58,12 @@ test('commands and comments stand there after the answers are written, and writi
 
 const whole = [begin, '----', 'p0 a1 a2 a3 l4 c5 are up and know their roles'];
 
-test('a mistyped command below an answer is refused with its line', () => {
+test('a mistyped command directly below an output fails with its line number', () => {
   const replayed = replayScenario([...whole, 'propos c5 value=tea'].join('\n'), createMachine);
   expect(replayed).toMatchObject({ ok: false, line: 4, reason: expect.stringContaining('unknown command "propos"') });
 });
 
-test('an answer that a blank line parts is refused with its line', () => {
+test('an output that contains a blank line fails with its line number', () => {
   const parted = [begin, '----', '', ...whole.slice(2)].join('\n');
   expect(replayScenario(parted, createMachine)).toMatchObject({
     ok: false,

@@ -31,7 +31,7 @@ function playRule({ bug, scenario }: QuestionRule): ReturnType<typeof playQuesti
   return playQuestion(text, bug, galleryText(bug), createMachine);
 }
 
-/** Finds comments that tell of a crash or a restart before it has happened. */
+/** Finds comments that mention a crash or a restart before it has happened. */
 function earlyComments({ script: { steps, closingComment }, trace }: QuestionRun): readonly string[] {
   const run = trace.find((record) => record.kind === 'run');
   if (run === undefined) throw new Error('the run has no first record');
@@ -54,7 +54,7 @@ function earlyComments({ script: { steps, closingComment }, trace }: QuestionRun
   );
 }
 
-/** In the playground every command must be possible. */
+/** Returns the violated properties. Throws if the script is for the playground and one of its commands fails. */
 function brokenProperties({ script, trace }: QuestionRun): readonly string[] {
   if (isPlayable(script)) {
     const replay = replayScenario(script.steps.map(({ command }) => command).join('\n\n'), createMachine);
@@ -63,7 +63,7 @@ function brokenProperties({ script, trace }: QuestionRun): readonly string[] {
   return judgeEndedTrace(trace).violations.map(({ property }) => property);
 }
 
-test('every rule of the core has its question', () => {
+test('every bug name has a question, and questions use only known bug names', () => {
   const asked = questions.flatMap(({ rules }) => rules.map(({ bug }) => bug));
   expect(bugNames.filter((name) => !asked.includes(name))).toEqual([]);
   expect(asked.filter((name) => !bugNames.includes(name))).toEqual([]);
@@ -81,7 +81,7 @@ test.each(rules)('$question Without $bug', ({ rule }) => {
   expect(brokenProperties(withRule)).toEqual([]);
   const broken = brokenProperties(withoutRule);
   expect(broken.some((name) => name === 'agreement' || name === brokenVersionOf(rule.bug).breaks)).toBe(true);
-  // The first screen is past the setup, and what answers the question is still to come.
+  // The first screen comes after the setup, and before the steps that answer the question.
   for (const run of [withRule, withoutRule]) {
     const { openingStepCount, setUpStepCount, script } = run;
     expect(earlyComments(run)).toEqual([]);

@@ -24,16 +24,16 @@ const decrees = (promised: string): readonly string[] => [
   '  a3 -> p1 promise 1.1',
 ];
 
-test('commands and answers of decrees are understood as they were written', () => {
+test('a single-decree scenario of version 0.1.0 replays without a difference', () => {
   expect(differences(...decrees('1.1'))).toEqual([]);
 });
 
-test('another ballot is another answer all the same', () => {
+test('a different ballot in the old notation is still reported as a difference', () => {
   const [difference] = differences(...decrees('1.0'));
   expect(difference?.lines.map(({ kind }) => kind)).toEqual(['same', 'written', 'new', 'same']);
 });
 
-test('commands and answers of a log are understood as they were written', () => {
+test('a log scenario of version 0.1.0 replays without a difference', () => {
   const found = differences(
     'cluster replicas=3 clients=1',
     'lead r0',
@@ -48,7 +48,7 @@ test('commands and answers of a log are understood as they were written', () => 
   expect(found).toEqual([]);
 });
 
-test("a friend's ballot may go by the friend's number", () => {
+test('a ballot may name a friend by node number instead of by name', () => {
   const found = differences(
     'cluster friends=Ann,Bob,Cay',
     'propose Ann value=A',
@@ -79,7 +79,7 @@ test.each([
   expect(differences(...forgetful, verdict).length).toBe(isEqual ? 0 : 1);
 });
 
-test('a refusal and a lost disk are understood as they were written', () => {
+test('the old wording for refusals and wiped disks replays without a difference', () => {
   const found = differences(
     'cluster proposers=1 acceptors=3',
     'restart a3 wiped',
@@ -110,7 +110,7 @@ test('a verdict on a log matches although its values are now quoted and the labe
   expect(comparable(current.replace('a 2', 'a 3'))).not.toBe(comparable(released));
 });
 
-test('an obstacle is compared by its facts', () => {
+test('the output of the obstacle command is compared by its facts', () => {
   const crashed = ['cluster replicas=3', 'lead r0', 'crash r0', 'crash r1', 'obstacle', '----'];
   const sentence = 'slot 0: r0 and r1 are down, no quorum: 1 of 3 members can accept and a quorum needs 2';
   expect(differences(...crashed, sentence)).toEqual([]);

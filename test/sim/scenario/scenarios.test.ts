@@ -19,7 +19,7 @@ describe('scenarios', () => {
     await expect(replay.text).toMatchFileSnapshot(path);
   });
 
-  test('each begins with its rule in one sentence, then the situation, under a name of its own', () => {
+  test('each has a unique name, and begins with its rule in one sentence, then the situation', () => {
     const names = files.map((file) => basename(file));
     expect(names.filter((name, place) => names.indexOf(name) !== place)).toEqual([]);
     expect(files.length).toBeGreaterThanOrEqual(25);

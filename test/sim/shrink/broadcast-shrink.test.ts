@@ -16,7 +16,7 @@ import { verdictAlone } from '../judged.js';
 const quirk = 'founds-alone';
 const seedsMax = 10;
 
-test('a table of seats that one acceptor wrote down', () => {
+test('a failing seed of founds-alone shrinks to a minimal scenario that violates membership', () => {
   const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
   for (let seed = 1; seed <= seedsMax; seed++) {
     const outcome = shrinkSeed({ preset, seed, createMachine }, (options) =>
@@ -41,7 +41,7 @@ test('a table of seats that one acceptor wrote down', () => {
   throw new Error(`no seed of ${seedsMax} fails`);
 });
 
-test('the words of a cluster are all of its settings', () => {
+test('clusterArguments lists all settings of a broadcast cluster', () => {
   const counts = { proposers: 2, acceptors: 3, learners: 1, clients: 2 };
   const broadcast = { spareAcceptors: 2, window: 8, batchMax: 3 };
   expect(clusterArguments({ counts, log: null, broadcast, quirks: [quirk] }).join(' ')).toBe(

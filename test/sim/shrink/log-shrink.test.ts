@@ -26,7 +26,7 @@ const longer: readonly [LogBugName, number][] = [
   ['proposes-over-reports', 4],
 ];
 
-/** The first seed that fails by hand, too: not all that a clock does can be done there. */
+/** Shrinks the first failing seed whose violation commands can reproduce. They cannot reproduce every timed run. */
 function shrinkFirst(quirk: LogBugName): ShrunkSeed {
   const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
   const { logProfile } = logBugSetupOf(quirk);
@@ -39,9 +39,9 @@ function shrinkFirst(quirk: LogBugName): ShrunkSeed {
   throw new Error(`${quirk}: none of 100 seeds fails by hand`);
 }
 
-describe('a seed of a log that fails becomes a short scenario of the same violation', () => {
+describe('a failing seed of a log shrinks to a short scenario with the same violation', () => {
   test.each<[LogBugName, number]>([
-    // Three members, one that joins, and a client.
+    // Three members, one joining node and one client.
     ['joiner-votes', 5],
     ...(isLong ? longer : []),
   ])('%s', (quirk, nodes) => {
@@ -63,8 +63,8 @@ describe('a seed of a log that fails becomes a short scenario of the same violat
   });
 });
 
-describe('a trace of a log becomes commands', () => {
-  test('of operations for those who began them, of what arrived, of timers that were not over', () => {
+describe('commandsFromTrace for a log', () => {
+  test('returns the proposals, deliveries, fired timers, crashes and restarts of a trace', () => {
     const commands = [
       'cluster replicas=3 clients=1 app=kv',
       'lead r0',
@@ -103,7 +103,7 @@ describe('a trace of a log becomes commands', () => {
   });
 });
 
-test('the words of a cluster are all of its settings', () => {
+test('clusterArguments lists all settings of a log cluster', () => {
   const words = 'replicas=5 joiners=1 clients=2 app=bank window=3 batch=2 snapshot-every=9 quorums=4+2 skip-slot=1';
   const replay = replayScenario(`cluster ${words}`, createMachine);
   const [run] = replay.ok ? replay.trace : [];

@@ -8,7 +8,7 @@ import { commandsFromTrace, type TraceSelection } from '../../../src/sim/shrink/
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const decree0: TraceSelection = { decree: decreeNumber(0), includesElection: false };
-/** x is asked for, and all acceptors but a1 have promised. */
+/** A client has proposed x, and all acceptors except a1 have promised. */
 const prepared = ['propose c5 value=x', 'deliver c5->p0 request', 'deliver p0->a2 prepare', 'deliver p0->a3 prepare'];
 const told = [
   'propose c5 value=x to=p0',
@@ -17,7 +17,7 @@ const told = [
   'deliver p0->a3 prepare 1.p0',
 ];
 
-/** As a scenario has them; those of the schedule that is played in `commands`. */
+/** Plays `commands`, converts the trace back to commands, and returns them as lines of a scenario. */
 function taped(commands: readonly string[], focus = decree0, cluster = ''): readonly string[] {
   const replay = replayScenario([`cluster acceptors=3 clients=1 ${cluster}`, ...commands].join('\n'), createMachine);
   if (!replay.ok) throw new Error(replay.reason);
@@ -29,20 +29,20 @@ function taped(commands: readonly string[], focus = decree0, cluster = ''): read
   );
 }
 
-describe('a trace becomes commands', () => {
-  test('of what the nodes did; what was lost or never arrived is not told', () => {
+describe('commandsFromTrace', () => {
+  test('returns the steps of the nodes, and omits messages that were lost or never delivered', () => {
     expect(taped([...prepared, 'drop a2->p0 promise', 'deliver a3->p0 promise'])).toEqual([
       ...told,
       'deliver a3->p0 promise 1.p0',
     ]);
   });
 
-  test('of a pause only what was done after it', () => {
+  test('omits a pause, and delivers the queued message at the time of the resume', () => {
     const paused = ['pause p0', 'deliver a2->p0 promise', 'crash a1', 'resume p0'];
     expect(taped([...prepared, ...paused])).toEqual([...told, 'crash a1', 'deliver a2->p0 promise 1.p0']);
   });
 
-  test('with a second copy for a message that was stepped twice', () => {
+  test('duplicates a message that was received twice', () => {
     const twice = ['duplicate a2->p0 promise', 'deliver a2->p0 promise', 'deliver a2->p0 promise'];
     expect(taped([...prepared, ...twice])).toEqual([
       ...told,
@@ -52,7 +52,7 @@ describe('a trace becomes commands', () => {
     ]);
   });
 
-  test('of one decree, told as the first', () => {
+  test('converts one selected decree as decree 0, or all decrees with their numbers', () => {
     const later = ['open-decree 1', 'propose c5 value=y', 'deliver c5->p0 request y'];
     expect(taped([...prepared, ...later], { decree: decreeNumber(1), includesElection: false })).toEqual([
       'propose c5 value=y to=p0',
@@ -66,7 +66,7 @@ describe('a trace becomes commands', () => {
     ]);
   });
 
-  test('with a wipe where a node came back with another disk', () => {
+  test('returns a wiped restart if a node restarted with a different disk', () => {
     expect(taped(['crash a2', 'restart a2', 'crash a3', 'restart a3 wiped'])).toEqual([
       'crash a2',
       'restart a2',
@@ -76,8 +76,8 @@ describe('a trace becomes commands', () => {
   });
 });
 
-describe('what a disk holds after a crash tells', () => {
-  test('the step that nobody was told of, with a copy of its message left in flight', () => {
+describe('commandsFromTrace infers from the disk after a crash', () => {
+  test('an unreported step that reached the disk, and leaves a copy of its message in flight', () => {
     const unseen = ['hold-disk a1', 'deliver p0->a1 prepare', 'crash a1 written', 'restart a1'];
     expect(taped([...prepared, ...unseen])).toEqual([
       ...told,
@@ -88,7 +88,7 @@ describe('what a disk holds after a crash tells', () => {
     ]);
   });
 
-  test('the ballot that a proposer had written and not yet used', () => {
+  test('a ballot that a proposer had persisted but not yet sent', () => {
     const unseen = ['propose c5 value=x', 'hold-disk p0', 'deliver c5->p0 request', 'crash p0 written', 'restart p0'];
     expect(taped(unseen)).toEqual([
       'propose c5 value=x to=p0',
@@ -99,7 +99,7 @@ describe('what a disk holds after a crash tells', () => {
     ]);
   });
 
-  test('the answer that left before it was durable, and was lost with the disk', () => {
+  test('a promise that was sent before the sync, and whose write the crash lost', () => {
     const early = ['hold-disk a1', 'deliver p0->a1 prepare', 'deliver a1->p0 promise', 'crash a1', 'restart a1'];
     expect(taped([...prepared, ...early], decree0, 'quirk=answers-before-sync')).toEqual([
       ...told,

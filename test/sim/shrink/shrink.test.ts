@@ -27,7 +27,7 @@ function shrink(preset: Preset, seed: number, broken: MachineFactory): ShrunkSee
   return outcome.type === 'shrunk' ? outcome : null;
 }
 
-/** The first failing seeds. */
+/** Shrinks the first `count` failing seeds. */
 function shrinkFirst(preset: Preset, count: number, broken: MachineFactory): readonly ShrunkSeed[] {
   const found: ShrunkSeed[] = [];
   for (let seed = 1; found.length < count && seed <= 100; seed++) {
@@ -38,7 +38,10 @@ function shrinkFirst(preset: Preset, count: number, broken: MachineFactory): rea
   return found;
 }
 
-/** The scenario is short, says what was shrunk, cannot be shorter, and replays to the same violation. */
+/**
+ * Asserts that the scenario is short and minimal, that its reported size is right, and that it replays to the same
+ * violation.
+ */
 function expectGood({ script, property, after, before, isMinimal }: ShrunkSeed, broken: MachineFactory): void {
   expect(after.events).toBeLessThanOrEqual(commandsMax);
   expect(after.events).toBe(script.commands.length);
@@ -57,7 +60,7 @@ function expectGood({ script, property, after, before, isMinimal }: ShrunkSeed, 
   }
 }
 
-describe('a seed that fails becomes a short scenario of the same violation', () => {
+describe('a failing seed shrinks to a short scenario with the same violation', () => {
   test.each<[string, MachineFactory]>([
     ['an acceptor that forgets its promise on restart', forgetsOnRestart],
     ['a learner with a quorum of one', learnsFromOneVote],
@@ -67,7 +70,7 @@ describe('a seed that fails becomes a short scenario of the same violation', () 
   });
 
   test.each<[BugName, string, number]>([
-    // What a crash did to a disk has to be told, too.
+    // For this bug, the scenario must also reproduce the writes that a crash lost.
     ['answers-before-sync', 'run3', 6],
     ['wiped-disk-votes', 'duel', 7],
     ['promise-omits-accepted', 'duel', 7],
@@ -82,7 +85,7 @@ describe('a seed that fails becomes a short scenario of the same violation', () 
     expect(scenarioText(shrunk.script, [], createMachine)).toContain(` quirk=${quirk}\n`);
   });
 
-  test('the same one each time', async () => {
+  test('shrinking the same seed twice gives the same result', async () => {
     const preset: Preset = { ...(await presetNamed('duel')), quirks: ['promises-any-ballot'] };
     const [once, again] = [shrink(preset, 1, createMachine), shrink(preset, 1, createMachine)];
     expect(once).not.toBeNull();
@@ -90,8 +93,8 @@ describe('a seed that fails becomes a short scenario of the same violation', () 
   });
 });
 
-describe('what is not needed is gone', () => {
-  test('seven acceptors become three, seven clients one, and values are plain', () => {
+describe('shrinking keeps only what the violation needs', () => {
+  test('seven acceptors become three, seven clients become one, and values are simplified', () => {
     const counts = { proposers: 2, acceptors: 7, learners: 3, clients: 7 };
     const hand = presetOfScript({ counts, quirks: ['small-phase-2-quorum'], log: null });
     const clients = hand.clients.map((client, index) => ({ ...client, value: `value no. ${index}` }));
@@ -102,7 +105,7 @@ describe('what is not needed is gone', () => {
     expect(values?.[0]).toBe('x');
   });
 
-  test('other decrees stay where one alone does not show it', async () => {
+  test('several decrees are kept if a single decree does not reproduce the violation', async () => {
     // This acceptor loses what it promised in one decree when it accepts in another.
     const preset = await presetNamed('run2');
     let shrunk: ShrunkSeed | null = null;
@@ -112,14 +115,14 @@ describe('what is not needed is gone', () => {
     expect(shrunk?.script.commands.some(({ action }) => action.type === 'open-decree')).toBe(true);
   });
 
-  test('the election stays where START alone does not show it', async () => {
+  test('the election is kept if START alone does not reproduce the violation', async () => {
     const [shrunk] = shrinkFirst(await presetNamed('run3'), 1, learnsFromOneVoteOnceElected);
     expect(shrunk?.keptPart).toBe('election');
     if (shrunk !== undefined) expectGood(shrunk, learnsFromOneVoteOnceElected);
   });
 });
 
-/** Needs more than START: a learner counts wrong only after a leader told it its role. */
+/** A bug that needs the election: a learner miscounts votes only after it has received a role message. */
 function learnsFromOneVoteOnceElected(options: MachineOptions): Machine {
   const [right, wrong] = [createMachine(options), learnsFromOneVote(options)];
   let hasRole = false;
@@ -132,14 +135,14 @@ function learnsFromOneVoteOnceElected(options: MachineOptions): Machine {
   };
 }
 
-describe('there is nothing to shrink', () => {
-  test('where every property holds', async () => {
+describe('shrinkSeed finds nothing to shrink', () => {
+  test('if every property holds', async () => {
     const preset = await presetNamed('run');
     const outcome = shrinkSeed({ preset, seed: 1, createMachine }, runWithRandomFaults);
     expect(outcome).toMatchObject({ type: 'safe', seedResult: { outcome: { state: 'held' } } });
   });
 
-  test('where only a decision is missing', async () => {
+  test('if the run is safe but reaches no decision', async () => {
     const preset = await presetNamed('run');
     const lossy = { ...preset, rules: [{ ...noFault, lossRatio: 1 }] };
     const outcome = shrinkSeed({ preset: lossy, seed: 1, createMachine }, runPreset);

@@ -48,7 +48,7 @@ describe('the screen', () => {
     [80, 23],
     [120, 35],
     [160, 47],
-  ])('at %i x %i is filled exactly, and the chosen line is always in sight', (columns, rows) => {
+  ])('at %i x %i is filled exactly, and the selected line is always visible', (columns, rows) => {
     const step = process.env.PAXOS_TUI_LONG === undefined ? 5 : 1;
     for (let chosenIndex = shownEntries(home).length - 1; chosenIndex >= 0; chosenIndex -= step) {
       const frame = draw({ ...home, chosenIndex }, columns, rows);
@@ -58,7 +58,7 @@ describe('the screen', () => {
     }
   });
 
-  test('names of presets are never cut where there is room, and the command line for each is told', () => {
+  test('shows the full name and the shell command of each preset', () => {
     for (const { name } of presets) {
       const text = draw(withHomeFilter(home, name), 80, 23).join('\n');
       expect(text).toMatch(new RegExp(`› ${name} `));
@@ -66,7 +66,7 @@ describe('the screen', () => {
     }
   });
 
-  test('the titles of a group begin in one column, and its heading has a rule', () => {
+  test('aligns the titles of a group, and draws a line in its heading', () => {
     const rows = draw(chooseNextSection(home, 1), 160, 47);
     const columnOf = (title: string) => rows.find((row) => row.includes(title))?.indexOf(title) ?? NaN;
     expect(columnOf('Replica 0 fails after')).toBe(columnOf('A slot that was left out'));
@@ -79,12 +79,12 @@ describe('the screen', () => {
       expect(draw(long, columns, 23).join('\n')).toMatch(/…[\s│]+In a shell: paxos-tui replay 'a b.ndjson'/);
   });
 
-  test('a name without a title of its own is found by its beginning, too', () => {
+  test('an entry without a name is found by the beginning of its title', () => {
     expect(chosenName(withHomeFilter(home, 'run2, t'))).toBe('run2, today 14:02');
     expect(chosenName(withHomeFilter(home, 'case 2'))).toMatch(/^Case 2/);
   });
 
-  test('a section that is not open has one line that says what it has', () => {
+  test('a collapsed section has one line that summarises its entries', () => {
     const text = draw(home, 160, 47).join('\n');
     expect(text).toMatch(/Run +30 clusters: run, run2, run3/);
     expect(text).toMatch(/Recordings +run2, today 14:02/);
@@ -96,7 +96,7 @@ describe('the screen', () => {
 });
 
 describe('moving', () => {
-  test('goes through all lines; Tab goes from section to section, and round', () => {
+  test('reaches the last line, and Tab cycles through the sections', () => {
     expect(chosenName(moveChosenEntry(home, 'end', 1))).toBe('run2, today 14:02');
     const sections = [1, 2, 3, 4].map((steps) => {
       let now = home;
@@ -107,7 +107,7 @@ describe('moving', () => {
     expect(chosenEntry(chooseNextSection(home, -1))?.section).toBe('Recordings');
   });
 
-  test('what is chosen stays chosen when the list becomes longer, and when a filter goes', () => {
+  test('the selection stays when entries are added, and when the filter is cleared', () => {
     const onRun3 = withHomeFilter(home, 'run3');
     expect(chosenName(withoutHomeFilter(onRun3))).toBe('run3');
     const later = withHomeEntries(chooseNextSection(home, 1), [...home.entries, { ...recording, section: 'Learn' }]);
@@ -115,14 +115,14 @@ describe('moving', () => {
   });
 });
 
-describe('words', () => {
-  test('a whole name or its beginning wins over whatever else holds it', () => {
+describe('the search', () => {
+  test('prefers a whole name or a prefix of a name to other matches', () => {
     expect(chosenName(withHomeFilter(home, 'run2'))).toBe('run2');
     expect(chosenName(withHomeFilter(home, 'skip'))).toBe('skip-slot');
     expect(chosenName(withHomeFilter(home, 'a b.ndjson'))).toBe('run2, today 14:02');
   });
 
-  test('all of them must be there, anywhere; nothing is found twice', () => {
+  test('matches all words in any position, and lists no entry twice', () => {
     const found = shownEntries(withHomeFilter(home, 'duel'));
     expect(found.filter(({ name }) => name === 'duel')).toHaveLength(1);
     expect(shownEntries(withHomeFilter(home, 'leader hole')).map(({ name }) => name)).toContain('skip-slot');
@@ -132,7 +132,7 @@ describe('words', () => {
   });
 });
 
-test('each place has its command for a shell', () => {
+test('each target has a shell command', () => {
   expect(shellCommandOf({ type: 'play', scenario: null })).toBe('paxos-tui play');
   expect(shellCommandOf(recording.target)).toBe("paxos-tui replay 'a b.ndjson'");
   expect(shellCommandOf({ type: 'preset', name: 'run2', isSimulated: true })).toBe('paxos-tui run2 --sim');
@@ -142,13 +142,13 @@ test('each place has its command for a shell', () => {
   );
 });
 
-test('] and [ go on as the home lists it, from the section where one is', () => {
+test('] and [ follow the order of the home screen, starting in the current section', () => {
   const run3 = { type: 'preset', name: 'run3', isSimulated: true } as const;
   const nextOf = (shown: Home, direction: 1 | -1 = 1) => adjacentTarget(shown, run3, direction);
   expect(nextOf(home)).toEqual({ ...run3, name: 'run2' });
   const inRun = chooseNextSection(home, 1);
   expect(nextOf(inRun)).toEqual({ ...run3, name: 'duel' });
   expect(nextOf(inRun, -1)).toEqual({ ...run3, name: 'run2' });
-  // No lesson, so only in the list of all.
+  // stress is not in the Learn section, so its neighbour comes from the list of all presets.
   expect(adjacentTarget(home, { ...run3, name: 'stress' }, 1)).toEqual({ ...run3, name: 'join' });
 });

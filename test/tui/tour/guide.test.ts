@@ -47,7 +47,7 @@ test('Enter goes on, too, until the user chooses a row of the diagram', () => {
   expect(press(atRow, 'enter').atEvent).toBe(10);
 });
 
-test('no other key ends the lecture or loses its place', () => {
+test('no other key ends the lecture or changes its current step', () => {
   const lost = press(opened, 'P', ']', 'S', 'esc', '+', '.', '5', '?', 'esc');
   expect(press(lost, 'space').atEvent).toBe(20);
 });
@@ -69,7 +69,7 @@ test('the steps of a scenario are counted without a comma', () => {
   expect(formatGuide({ ...guide, title: 'Step' }, 100, 1).label).toBe(' Step 1 of 3 ');
 });
 
-test('the footer offers no way home from a lecture, but from a question', () => {
+test('the footer offers the home key in a question, but not in a lecture', () => {
   const hintsOf = (state: State) => availableBindings(state, facts).map(({ hint }) => hint);
   expect(hintsOf(opened)).not.toContain('home');
   expect(hintsOf({ ...opened, guide: { ...guide, isLecture: false } })).toContain('home');

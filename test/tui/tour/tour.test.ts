@@ -32,11 +32,11 @@ import { factsOf, feedAt, stateAt } from '../scene.js';
 type Played = {
   readonly wrong: readonly string[];
   readonly right: readonly string[];
-  /** Leads away from the task, and what the screen says then. */
+  /** Commands that make the task impossible, and the hint that the screen then shows. */
   readonly astray?: readonly [readonly string[], RegExp];
 };
 
-/** Each in turn is refused by the other, who has promised itself something higher, and tries again above that. */
+/** Returns the commands of a duel. In turn, each proposer is rejected by the other and retries with a higher ballot. */
 function duel(rounds: number): readonly string[] {
   const [ahead, behind] = [
     { name: 'Cal', round: 1 },
@@ -135,8 +135,8 @@ function play(playground: Playground, commands: readonly string[]): void {
     expect({ command, refusal: playground.playCommand(command) }).toEqual({ command, refusal: null });
 }
 
-describe('a step at the table', () => {
-  test.each(Object.keys(played))('%s is done by what is right, and not before', (name) => {
+describe('a step in the playground', () => {
+  test.each(Object.keys(played))('%s is completed by the right commands, and not before', (name) => {
     const step = findStep(name);
     if (step === null) throw new Error(`no step ${name}`);
     const playground = tableOf(step);
@@ -149,7 +149,7 @@ describe('a step at the table', () => {
 });
 
 test.each(Object.entries(played).filter(([, { astray }]) => astray !== undefined))(
-  '%s says so where it goes astray, and u brings its task back',
+  '%s shows a hint after a wrong move, and undo brings its task back',
   (name, { astray: [commands, words] = [[], /never/] }) => {
     const step = findStep(name);
     if (step === null) throw new Error(`no step ${name}`);
@@ -173,16 +173,16 @@ test.each(Object.entries(played).filter(([, { astray }]) => astray !== undefined
 );
 
 describe('a challenge', () => {
-  test('is solved in as few commands as it says', () => {
+  test('has a solution with exactly its stated fewest commands', () => {
     for (const { name, fewestCommands } of challenges) {
       const { wrong = [], right = [] } = played[name] ?? {};
-      const isBroken = name === 'break-promises'; // What is wrong there is of no use.
+      const isBroken = name === 'break-promises'; // Its wrong commands are not part of the solution.
       if (fewestCommands !== undefined)
         expect({ name, best: [...(isBroken ? [] : wrong), ...right].length }).toEqual({ name, best: fewestCommands });
     }
   });
 
-  test('that asks for a rule takes only the right one, and hides it until then', () => {
+  test('that asks for the bug accepts only the right answer, and hides the bug until then', () => {
     const step = findStep('find-the-rule');
     if (step === null) throw new Error('no such step');
     const riddles = step.setup.type === 'play' ? (step.setup.possibleBugs ?? []) : [];
@@ -194,7 +194,7 @@ describe('a challenge', () => {
         ...['deliver Amy->Ben accept', 'propose Cal value=Barbie', 'deliver Cal->Ben prepare'],
       ]);
       const { playedCommands, verdict } = playground.state();
-      // What friends say and write is all there is to go by: neither a lesson nor the checker helps.
+      // The user sees only messages and disk writes. The explanations and the verdict give no hint.
       expect(playedCommands.at(-1)?.explanation[0]).toBe('Ben receives prepare 1.Cal from Cal');
       expect({ pages: JSON.stringify(playedCommands), verdict }).toEqual({
         pages: expect.not.stringMatching(/quirk|write it down|hides/),
@@ -202,11 +202,11 @@ describe('a challenge', () => {
       });
       const right = String(at + 1);
       expect(['1', '2', '3', '4', ''].filter((answer) => step.isDone(seenAt(playground, answer)))).toEqual([right]);
-      expect(playground.scenarioText()).toContain(`quirk=${riddle}`); // Whoever saves it can play it again.
+      expect(playground.scenarioText()).toContain(`quirk=${riddle}`); // Needed to replay a saved scenario.
     }
   });
 
-  test('keeps the right answer, whatever is typed behind it', () => {
+  test('keeps the right answer, whatever is typed afterwards', () => {
     const answered = (state: State, text: string): State =>
       reduce(state, { type: 'answered', text }, factsOf(feed)).state;
     const open = withTourStep(stateAt(80, 24), 'find-the-rule');
@@ -216,7 +216,7 @@ describe('a challenge', () => {
     expect(answered(done, '3').tour?.answer).toBe('2');
   });
 
-  test('shows of a riddle that two films are chosen, as soon as they are', () => {
+  test('with a hidden bug shows the violation as soon as two films are chosen', () => {
     const step = findStep('find-the-rule');
     if (step === null) throw new Error('no such step');
     const playground = tableOf(step, 'forgets-promise');
@@ -242,14 +242,14 @@ describe('a step on a cluster', () => {
     return findStep(name)?.isDone({ playState: null, facts, selectedSlot: 0, answer: '', film: 'Alien' }) === true;
   };
 
-  test('one-dies wants a decision without the dead one', async () => {
+  test('one-dies requires a decision while an acceptor is down', async () => {
     expect(await isDone('one-dies', 'run3', ...next)).toBe(false);
     expect(await isDone('one-dies', 'run3', kill(acceptors[0]))).toBe(false);
     expect(await isDone('one-dies', 'run3', kill(acceptors[0]), ...next)).toBe(true);
     expect(await isDone('one-dies', 'run3', ...next, { ...kill(acceptors[0]), atMs: 40_000 })).toBe(false);
   });
 
-  test('two-die wants no decision, and the reason for it', async () => {
+  test('two-die requires a decree that is blocked because two acceptors are down', async () => {
     expect(await isDone('two-die', 'run3', kill(acceptors[0]), ...next)).toBe(false);
     expect(await isDone('two-die', 'run3', kill(acceptors[0]), kill(acceptors[1]), ...next)).toBe(true);
   });
@@ -260,24 +260,24 @@ describe('a step on a cluster', () => {
     request: { type: 'propose', value, proposer: null, client: null } as const,
   });
 
-  test('new-leader wants the one who leads to die, not another one', async () => {
+  test('new-leader requires that the leader is killed, not another replica', async () => {
     expect(await isDone('new-leader', 'replicas')).toBe(false);
     expect(await isDone('new-leader', 'replicas', replica(2))).toBe(false);
     expect(await isDone('new-leader', 'replicas', replica(0))).toBe(true);
   });
 
-  test('new-seat wants the command, not only the empty disk', async () => {
+  test('new-seat requires the membership change, not only the wiped disk', async () => {
     const wiped = { atMs: 15_500, request: { type: 'restart', node: nodeId(2), wipe: true } as const };
     expect(await isDone('new-seat', 'replicas', replica(2), wiped)).toBe(false);
     expect(await isDone('new-seat', 'replicas', replica(2), wiped, say('members remove 2 add 2', 18_000))).toBe(true);
   });
 
-  test('one-order wants a line of one’s own, learned by all', async () => {
+  test('one-order requires that all learners learn a line that the user submitted', async () => {
     expect(await isDone('one-order', 'multicast-loss')).toBe(false);
     expect(await isDone('one-order', 'multicast-loss', say('hello', 20_000))).toBe(true);
   });
 
-  test('no-op wants the slots to be looked at once the hole is filled', async () => {
+  test('no-op requires that the user views the slots after the hole is filled', async () => {
     const step = findStep('no-op');
     const early = factsOf(await feedAt('skip-slot', 100));
     const late = factsOf(await feedAt('skip-slot', 40_000));
@@ -288,13 +288,13 @@ describe('a step on a cluster', () => {
   });
 });
 
-describe('the line above all else', () => {
+describe('the tour banner and the navigation between steps', () => {
   test.each([
     [80, 4],
     [100, 3],
     [150, 2],
     [200, 2],
-  ])('at %i columns %i rows hold each text whole', (columns, rows) => {
+  ])('at %i columns, %i rows show each text in full', (columns, rows) => {
     for (const { name, task, explanation } of all) {
       const ends = typeof explanation === 'string' ? [['', explanation] as const] : Object.entries(explanation);
       for (const [answer, said] of [[null, task] as const, ...ends]) {
@@ -308,7 +308,7 @@ describe('the line above all else', () => {
     }
   });
 
-  test('who comes back to the tour goes on where it was left, or behind what was done', () => {
+  test('the tour resumes at the step that was left, or after it if it was completed', () => {
     const line = (title: string, name: string): HomeEntry => ({
       ...{ section: 'Learn', group: '', name: '', title, teaches: [] },
       target: { type: 'step', name },
@@ -331,12 +331,12 @@ describe('the line above all else', () => {
     const midst = left(left(fresh, 'duel', false), 'new-leader', true);
     const [tourLine, logLine] = ['Tour (on at 10 of 13): duel', 'Log (on at 2 of 3): new-seat'];
     expect(offered(midst)).toEqual([tourLine, logLine, 'Break it: break-promises']);
-    // Whoever is through begins anew, and challenges have a line each.
+    // A finished tour starts from the beginning. Challenges keep no progress, since each has its own entry.
     const through = left(left(midst, 'no-op', true), 'find-the-rule', false);
     expect(offered(through)).toEqual(['Tour: ballot', logLine, 'Break it: break-promises']);
   });
 
-  test('steps are found by name and number, and lead to one another, round and round', () => {
+  test('steps are found by name and by number, and the last step leads back to the first', () => {
     expect(findStep('5')?.name).toBe('adopt');
     expect(findStep('99')).toBeNull();
     expect(adjacentStep('1', 1)).toBe('promise');
@@ -347,7 +347,7 @@ describe('the line above all else', () => {
   });
 });
 
-test('the tour keeps the film that the student chose, and the game where the next step begins', () => {
+test("the tour keeps the student's film, and the playground if the next step continues it", () => {
   const playground = createTourPlayground(['cluster friends=Amy,Ben,Cal', 'propose Amy value=Matrix'], null);
   const first = { type: 'step', name: 'ballot' } as const;
   const second = nextStepTarget(first, 1, playground.state());

@@ -28,7 +28,7 @@ const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 const keyText = ({ from, incarnation, step, part }: MessageKey): string => `${from} ${incarnation} ${step} ${part}`;
 
-/** Taken in so many pieces as the records come. */
+/** Builds the rows of the diagram incrementally, updating it after every `piece` records. */
 function rowsOf(records: readonly TraceRecord[], isWhole: boolean, piece = 97): readonly DiagramRow[] {
   const all = Number.POSITIVE_INFINITY;
   const folds = {
@@ -45,7 +45,7 @@ function rowsOf(records: readonly TraceRecord[], isWhole: boolean, piece = 97): 
   return diagram.rows;
 }
 
-/** By the effects alone: whatever leaves a node for another one. */
+/** Returns the keys of all messages between different nodes, computed only from the send effects. */
 function sentIn(records: readonly TraceRecord[]): readonly string[] {
   return records.flatMap((record) => {
     if (record.kind !== 'step') return [];
@@ -55,7 +55,7 @@ function sentIn(records: readonly TraceRecord[]): readonly string[] {
   });
 }
 
-/** How many messages a reader counts in a drawing: heads, with the number that stands at one. */
+/** Counts the messages in a drawn row: one for each arrowhead, or the digit next to the arrowhead. */
 function countedIn(drawing: string): number {
   const [left = '', right = ''] = drawing.split('●');
   const heads = [...left.matchAll(/[◄◁✕](\d)?/g), ...right.matchAll(/(\d)?[►▷✕]/g)];
@@ -91,7 +91,7 @@ describe.each(['run3', 'replicas', 'multicast'])('every message of a random run 
         });
         for (const row of rows) {
           const drawing = drawDiagramRow(row, row.messages, columns);
-          if (drawing.includes('+')) continue; // Ten or more to one node, which the details count.
+          if (drawing.includes('+')) continue; // A + means ten or more messages to one node.
           expect(countedIn(drawing)).toBe(row.messages.length);
         }
       }),
@@ -100,7 +100,7 @@ describe.each(['run3', 'replicas', 'multicast'])('every message of a random run 
   });
 });
 
-test('a drawing that lacks a message is told from a whole one', async () => {
+test('countedIn notices that a drawing lacks a message', async () => {
   const { run, records } = await simulated('run3', 1, 200);
   const columns = createDiagramColumns({
     configuration: run.preset.configuration,
@@ -115,7 +115,7 @@ test('a drawing that lacks a message is told from a whole one', async () => {
 });
 
 test.each(['run3', 'replicas', 'multicast'])(
-  'in %s a rule says what is chosen before anybody knows it',
+  'in %s a turning point marks each chosen value before any node decides it',
   async (name) => {
     for (const seed of isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2]) {
       const records = await randomRun(name, seed);
@@ -144,8 +144,8 @@ test.each(['run3', 'replicas', 'multicast'])(
   },
 );
 
-describe('what a person reads', () => {
-  test('leaves routine out, and says the same of several once', async () => {
+describe('the diagram at level info', () => {
+  test('hides routine messages, and merges the same event at several nodes into one row', async () => {
     const { records } = await simulated('run2', 6, 200);
     const rows = rowsOf(records, false).filter((row) => isShownAtLevel(row, 'info'));
     const hidden = rowsOf(records, false).filter((row) => !isShownAtLevel(row, 'info'));
@@ -158,7 +158,7 @@ describe('what a person reads', () => {
     expect(events.map((event) => records[event - 1]?.node)).toEqual(heard.nodes);
   });
 
-  test('tells in brief what a client does dozens of times in one step, and all where it is looked for', async () => {
+  test('summarises many client events of one step, and keeps all in the full sentence', async () => {
     const { run, records } = await simulated('replicas', 4, 400);
     const diagramNames = diagramNamesOf((run as RunStartRecord).preset.configuration);
     const row = rowsOf(records, false).find(({ lines }) => lines.length > 0) ?? expect.fail('nothing is told');
@@ -192,7 +192,7 @@ describe('what a person reads', () => {
       expect(named(text, 1)).toBe(`r1: ${text}`);
   });
 
-  test('shows who is gone, and that what is sent there is lost', async () => {
+  test('shows a killed node, and that messages to it are lost', async () => {
     const kill = { type: 'kill', node: 4 as NodeId } as const;
     const { run, records } = await simulated('run2', 6, 400, { events: [{ atMs: 45, action: kill }] });
     const { configuration } = (run as RunStartRecord).preset;
@@ -213,7 +213,7 @@ describe('what a person reads', () => {
   });
 });
 
-test('a proposer that speaks for a client is not said to submit anything itself', async () => {
+test("a proposer that relays a client's requests is described as forwarding, not submitting", async () => {
   const preset = await presetNamed('multicast');
   const cut = { ...noFault, from: nodeInGroup('clients', 1), to: nodeInGroup('proposers', 1), lossRatio: 1 };
   const records: TraceRecord[] = [];

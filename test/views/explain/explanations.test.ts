@@ -20,7 +20,7 @@ function told(block: string): string {
   return [...asked, ...(last?.explanation ?? [])].join('\n');
 }
 
-test('every step says what it teaches', async () => {
+test('the explanation of every step matches the golden file', async () => {
   expect(blocks.length).toBeGreaterThan(50);
   expect(new Set(blocks.map((block) => block.split('\n')[0])).size).toBe(blocks.length);
   await expect(`${blocks.map(told).join('\n\n')}\n`).toMatchFileSnapshot(path);

@@ -17,7 +17,7 @@ import { explainRecord } from '../../../src/views/explain/explain.js';
 import { VotingStatus } from '../../../src/views/explain/voting-status.js';
 import { exhibitPreset } from '../../sim/gallery/exhibit-preset.js';
 
-/** What the sentence must say, and what it must not, by the answer. */
+/** For each type of reply: a pattern that the explanation must match, and one that it must not match. */
 const verbs: { readonly [type in MessageType]?: readonly [RegExp, RegExp] } = {
   rejected: [/ rejects /, /promises|accepts/],
   promise: [/ promise/, / rejects /],
@@ -55,6 +55,6 @@ function untrueLessons(brokenVersion: BrokenVersion): readonly string[] {
   return untrue;
 }
 
-test.each(brokenSingleDecreeVersions)('$name: an answer is told as it was given', (exhibit) => {
+test.each(brokenSingleDecreeVersions)('$name: the explanation matches the reply that was sent', (exhibit) => {
   expect(untrueLessons(exhibit).slice(0, 3)).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { presetNamed } from '../../tui/scene.js';
 
 const preset = await presetNamed('multicast');
 
-/** Of a run whose leader is killed while values flow, and whose first learner comes back. */
+/** Returns the log of a run in which both proposers are killed and restarted, and the first learner restarts. */
 function linesOf(seed: number): readonly EventLogLine[] {
   const view = createEventLog(100_000);
   const onRecord = (record: TraceRecord): void => view.fold(record);
@@ -27,7 +27,7 @@ function linesOf(seed: number): readonly EventLogLine[] {
 const lines = linesOf(1);
 const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }) => `${label} ${text}`);
 
-test('tells who leads and why, in the order in which it comes about', () => {
+test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
     /^p\d asks a1, a2, a3 to store which acceptors vote, and with which disks/,
@@ -43,7 +43,7 @@ test('tells who leads and why, in the order in which it comes about', () => {
   expect(places).toEqual([...places].sort((a, b) => a - b));
 });
 
-test('each slot is told as decided once, with the voters', () => {
+test('each slot is logged as decided once, with the voters', () => {
   const decided = told.filter((line) => / decided in /.test(line));
   const slots = decided.flatMap((line) =>
     [...line.matchAll(/slots? ([\d, -]+) (?:is|are) decided/g)].map(([, s]) => s),
@@ -54,7 +54,7 @@ test('each slot is told as decided once, with the voters', () => {
 });
 
 describe('learners', () => {
-  test('print every line once for each start, in a row', () => {
+  test('print every line exactly once, in order', () => {
     const printed = told.flatMap((line) => {
       const [, first, last] = /^l2 prints lines? (\d+)(?: to (\d+))?:/.exec(line) ?? [];
       return first === undefined ? [] : [[Number(first), Number(last ?? first)]];
@@ -64,12 +64,12 @@ describe('learners', () => {
     expect(printed.at(-1)?.[1]).toBe(200);
   });
 
-  test('that come back say that they print anew', () => {
+  test('that restart are logged as printing all values again', () => {
     expect(told).toContain('l1 restarts (start number 2) and prints all values again from the beginning');
   });
 });
 
-test('nobody is called by a number, at any level', () => {
+test('no line at any level names a node by its numeric id', () => {
   const numbered = lines.filter(({ text }) => /\b\d+\.(?:2|4)\d\b|\bn\d+\b|undefined|\[object/.test(text));
   expect(numbered.map(({ text }) => text)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+/** Sentences of the event log about single-decree Paxos, the ring election, processes and faults. */
 import { describe, expect, test } from 'vitest';
 import { persist, send, setTimer } from '../../../src/paxos/effect.js';
 import { singleDecreeTimerWaits } from '../../../src/paxos/single/timing.js';
@@ -30,7 +31,7 @@ import {
 
 const ranks: { readonly [level in SentenceLevel]: number } = { debug: 0, info: 1, warning: 2, error: 3 };
 
-/** As a headless run prints it, without the times: label, sentence. */
+/** Returns label and sentence of each line, as a headless run prints them, but without the times. */
 function logOf(records: readonly TraceRecord[], level: SentenceLevel = 'info'): string[] {
   const view = createEventLog(1_000);
   for (const record of records) view.fold(record);
@@ -42,7 +43,7 @@ function logOf(records: readonly TraceRecord[], level: SentenceLevel = 'info'): 
 const lastOf = (script: TraceScript, level: SentenceLevel = 'debug'): string | undefined =>
   logOf(script.records, level).at(-1);
 
-test('a decision reads like the paper', () => {
+test('a decision is logged in the terms of the Paxos paper', () => {
   expect(logOf(TraceScript.decided().records)).toEqual([
     'script: A trace written by hand',
     'c6 submits x to p0',
@@ -58,7 +59,7 @@ test('a decision reads like the paper', () => {
   ]);
 });
 
-test('a duel reads like the paper', () => {
+test('a duel is logged in the terms of the Paxos paper', () => {
   const script = TraceScript.decided();
   const { length } = logOf(script.records);
   const prepared = script.prepares('2.1', 'y');
@@ -85,7 +86,7 @@ describe('the election', () => {
   const ack = (candidate: typeof a2) => ({ type: 'token-ack', election: 1, candidate }) as const;
   const roles = { proposers: [p0, p1], acceptors: [...acceptors], learners: [l5] };
 
-  test('a token that is passed on is news, others travel in silence', () => {
+  test('a forwarded token is logged at level info, and other token messages only at debug', () => {
     const script = new TraceScript();
     const own = script.acts(l5, send([p0], token(l5)));
     const passed = script.hears(p0, own, send([l5], ack(l5)), send([p1], token(l5)));
@@ -113,7 +114,7 @@ describe('the election', () => {
     ]);
   });
 
-  test('START names who does what; its repetition is no news', () => {
+  test('START is logged with the roles, and its resend is not logged at level info', () => {
     const script = new TraceScript();
     const start = { type: 'start', election: 1, leader: l5, roles: roles } as const;
     const said = script.acts(l5, { type: 'started', election: 1, leader: l5 }, send([p0, c6], start));
@@ -124,7 +125,7 @@ describe('the election', () => {
     expect(logOf(script.records, 'debug')).toContain(`c6 ${sentence}`);
   });
 
-  test('a silent neighbour is passed over, and an election that stops is repeated', () => {
+  test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
     expect(lastOf(script, 'warning')).toBe(
@@ -138,7 +139,7 @@ describe('the election', () => {
   });
 });
 
-describe('what is said twice is told in a low voice', () => {
+describe('resends and routine messages are logged only at level debug', () => {
   test.each([
     ['repeats prepare 1.p0 to a2', prepare('1.0')],
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
@@ -155,7 +156,7 @@ describe('what is said twice is told in a low voice', () => {
   test.each([
     ['promises 1.p0 to a2; had accepted nothing', 'repeats promise 1.p0 to a2', promise('1.0', null)],
     ['accepts 1.p0 = x', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x')],
-  ] as const)('but for the first time, written down or not: %s', (first, again, message) => {
+  ] as const)('the first reply is logged at info, even if it was not persisted: %s', (first, again, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
     expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
@@ -164,7 +165,7 @@ describe('what is said twice is told in a low voice', () => {
     expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
   });
 
-  test('answers that change nothing are heard in a low voice, too', () => {
+  test('a received reply that changes nothing is logged as a plain receipt', () => {
     const script = new TraceScript();
     const low = script.acts(a2, send([p0], promise('1.0', proposal('0.1', 'y'))));
     script.hears(p0, low);
@@ -174,8 +175,8 @@ describe('what is said twice is told in a low voice', () => {
   });
 });
 
-describe('starts and ends', () => {
-  test('a node comes back from its disk, or without it', () => {
+describe('restarts and exits', () => {
+  test('a restart is logged with the recovered state, or with the loss of the disk', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
@@ -265,7 +266,7 @@ describe('users, faults and refusals', () => {
     ]);
   });
 
-  test('a user proposes, a client moves on, a contradiction is refused', () => {
+  test('a proposal, a failover, an ignored message and supervisor events are logged', () => {
     const script = new TraceScript();
     script.step(c6, { type: 'propose', decree, value: '7', proposer: p1 }, [], null);
     script.acts(c6, { type: 'failover', decree, from: p0, to: p1 });
@@ -286,7 +287,7 @@ describe('users, faults and refusals', () => {
   });
 });
 
-test('the oldest lines are let go of and counted, and ids keep rising', () => {
+test('the oldest lines are dropped and counted, and ids keep rising', () => {
   const script = new TraceScript();
   for (let round = 1; round < 1000; round++)
     script.acts(a2, writesPromise(`${round}.0`), send([p0], promise(`${round}.0`, null)));

@@ -18,7 +18,7 @@ function linesOf(records: readonly TraceRecord[], levels: readonly SentenceLevel
     .map(({ label, text }) => (label === '' ? text : `${label} ${text}`));
 }
 
-/** What `act` adds to the lines of a script. */
+/** Returns the lines that `act` adds to a new script. */
 function added(act: (script: LogScript) => void, levels?: readonly SentenceLevel[]): string[] {
   const script = new LogScript();
   const before = linesOf(script.records, levels).length;
@@ -26,7 +26,7 @@ function added(act: (script: LogScript) => void, levels?: readonly SentenceLevel
   return linesOf(script.records, levels).slice(before);
 }
 
-test('a run with a dead leader and a hole reads like the paper', async () => {
+test('the log of a run with a crashed leader and a hole matches the golden file', async () => {
   const text = `${linesOf(LogScript.whole().records).join('\n')}\n`;
   await expect(text).toMatchFileSnapshot('log-sentences.txt');
 });
@@ -38,8 +38,8 @@ test('at info a slot has one line at most', () => {
   }
 });
 
-describe('heartbeats and routine', () => {
-  test('are for debug', () => {
+describe('routine messages', () => {
+  test('heartbeats are logged only at level debug', () => {
     const beat = { type: 'heartbeat', ballot: b('1.0'), nonce: 1, decided: slotOf(0) } as const;
     expect(added((script) => script.acts(r0, send([r1, r2], beat)))).toEqual([]);
     expect(added((script) => script.acts(r0, send([r1, r2], beat)), ['debug'])).toEqual([
@@ -47,7 +47,7 @@ describe('heartbeats and routine', () => {
     ]);
   });
 
-  test('what is asked again and again is told once', () => {
+  test('a repeated catch-up request is logged once', () => {
     const ask = (from: number) => send([r0], { type: 'catch-up', from: slotOf(from) });
     const lines = added((script) => {
       for (const from of [5, 5, 5, 8]) script.acts(r2, ask(from));
@@ -78,7 +78,7 @@ test('slots that are decided in one step share a line, with the voters of all', 
 describe('a read', () => {
   const read = { type: 'read', session: 77, sequence: 9, operation: 'get x' } as const;
 
-  test('that is not answered at once waits, and the log says for what', () => {
+  test('that is not answered at once is logged as waiting for a quorum', () => {
     const lines = added((script) => {
       script.hears(r0, script.acts(c4, send([r0], read)));
       script.acts(r0, { type: 'read-served', session: 77, sequence: 9, index: slotOf(3) });
@@ -90,13 +90,13 @@ describe('a read', () => {
     ]);
   });
 
-  test('that is sent elsewhere does not wait', () => {
+  test('that is redirected is not logged as waiting', () => {
     const elsewhere = send([c4], { type: 'redirect', session: 77, leader: r1 });
     expect(added((script) => script.hears(r0, script.acts(c4, send([r0], read)), elsewhere))).toEqual([]);
   });
 });
 
-test('a client whom one replica sends to another asks there, and forwards nothing', () => {
+test('a redirected client is logged as asking the leader, not as forwarding', () => {
   const read = { type: 'read', session: 77, sequence: 9, operation: 'get x' } as const;
   const lines = added((script) => {
     const asked = script.acts(c4, send([r1], read));
@@ -106,8 +106,8 @@ test('a client whom one replica sends to another asks there, and forwards nothin
   expect(lines).toEqual(['c4 asks r0, because r1 says that r0 is the leader']);
 });
 
-describe('a replica that starts again', () => {
-  test('says what its disk held', () => {
+describe('a replica that restarts', () => {
+  test('is logged with the state that its disk held', () => {
     const lines = added((script) => {
       script.restarts(r1, [
         { type: 'log-promised', ballot: b('1.0') },
@@ -121,7 +121,7 @@ describe('a replica that starts again', () => {
     ]);
   });
 
-  test('on another disk has no vote', () => {
+  test('with a different disk is logged as unable to vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
       'r1 restarts (start number 2) with a different disk: it may have forgotten promises, ' +
@@ -130,7 +130,7 @@ describe('a replica that starts again', () => {
   });
 });
 
-test('newcomers are welcomed in other words than the first members', () => {
+test('a join reply is worded differently for a joining node and for initial members', () => {
   const welcome = { type: 'join-reply', configurations: [], applied: slotOf(0) } as const;
   const lines = added((script) => {
     script.acts(r0, send([r1, r2], welcome));
@@ -142,7 +142,7 @@ test('newcomers are welcomed in other words than the first members', () => {
   ]);
 });
 
-test('at trace level decisions leaders, members and snapshots are told, slots are for debug', () => {
+test('at trace level decisions a new leader is logged at info, and applied slots at debug', () => {
   const script = new LogScript();
   const facts: TraceRecord = {
     kind: 'facts',
@@ -161,7 +161,7 @@ test('at trace level decisions leaders, members and snapshots are told, slots ar
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 applies slots 4-5');
 });
 
-test('an operation of a user is answered at info, those of a load are not', () => {
+test('an operation of a user is logged at level info, and one of a load is not', () => {
   const lines = added((script) => {
     script.asks(1, 'put x 1', 'ok');
     script.acts(c4, { type: 'invoke', session: 77, sequence: 2, operation: 'get x' });
@@ -170,7 +170,7 @@ test('an operation of a user is answered at info, those of a load are not', () =
   expect(lines).toEqual(['c4 is asked for put x 1', 'c4 put x 1: ok, after 1.0 ms']);
 });
 
-test('a promise that is written without a message is not told twice', () => {
+test('a promise that is persisted without a message is not logged', () => {
   const promised = persist({ type: 'log-promised', ballot: b('1.0') });
   expect(added((script) => script.acts(r1, promised), ['info', 'debug'])).toEqual([]);
 });
