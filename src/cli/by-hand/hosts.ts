@@ -105,6 +105,8 @@ if ! command -v paxos-tui > /dev/null; then
   echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it with npm install -g" >&2
   exit 1
 fi
+# Empty the log first, or the loop below could find the line of an earlier start.
+: > "replica$1.log"
 nohup paxos-tui replica --id "$1" ${own} > "replica$1.log" 2>&1 < /dev/null &
 until grep 'listens on' "replica$1.log"; do
   kill -0 $! 2> /dev/null || { cat "replica$1.log" >&2; exit 1; }
