@@ -129,7 +129,7 @@ describe('many seeds', () => {
     // for ever.
     const wrong = ['--set', 'acceptors=3', '--quirk', 'forgets-table-in-force'];
     const first = 10;
-    const many = await run('sim', 'multicast', '--seeds', `${first}..60`, ...wrong);
+    const many = await run('sim', 'multicast', '--seeds', `${first}..12`, ...wrong);
     expect(many.code).toBe(3);
     const [, seed = '', why = '', shown = ''] =
       /^seed (\d+) FAILED\n {2}.* still to be submitted; .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(

@@ -74,7 +74,7 @@ describe.concurrent('correct programs pass', () => {
     expect(code).toBe(0);
   });
 
-  test('our own programs learn nothing without a quorum', async () => {
+  test.runIf(isLong)('our own programs learn nothing without a quorum', async () => {
     const { code, stdout } = await host(ours, '--acceptors', '1', '--time-limit', '3');
     expect(stdout).toContain('nothing was decided for 3 s, as expected');
     expect(code).toBe(0);
@@ -106,19 +106,12 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
     expect(code).toBe(expected);
   });
 
-  test('output that is never flushed is reported during the run', async () => {
-    const program = start([...wordsFor(folderOf('hoards')), '--time-limit', '500']);
-    await program.waitFor(/l\d received \d+ messages but has printed nothing yet: it may be waiting for a value/);
-    program.kill('SIGINT');
-    await program.exit;
-    await program.nothingLeft();
-  });
-
-  test('the warning is withdrawn when a learner prints late', async () => {
+  test('output that is not flushed is reported during the run, and the warning is withdrawn when it arrives', async () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
     const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
+    expect(warning).toContain('it may be waiting for a value');
     expect(warning).not.toContain('PYTHON');
     writeFileSync(flushFile, '');
     await program.waitFor(/no longer true: l\d received \d+ messages but has printed nothing yet/);

@@ -21,7 +21,7 @@ function submit(name: string, mode: number): string {
   return place;
 }
 
-test('the program in each folder is graded, and one that cannot start is reported', async () => {
+test.concurrent('the program in each folder is graded, and one that cannot start is reported', async () => {
   const [ann, ben, cem] = [submit('ann', 0o755), submit('ben', 0o644), submit('cem', 0o755)];
   writeFileSync(path.join(cem, 'node.sh'), '#!/bin/sh\r\n');
   expect(programPaths('node.sh', [ann, ben])).toEqual([`${ann}/node.sh`, `${ben}/node.sh`]);
@@ -39,7 +39,7 @@ test('the program in each folder is graded, and one that cannot start is reporte
   expect(code).toBe(1);
 });
 
-test('transactions are judged by the consistency model that the exercise asks for', async () => {
+test.concurrent('transactions are judged by the consistency model that the exercise asks for', async () => {
   const program = path.join(folder, 'late.sh');
   const fixture = fileURLToPath(new URL('fixtures/transactions.mjs', import.meta.url));
   writeFileSync(program, `#!/bin/sh\nexec '${process.execPath}' '${fixture}' late\n`, { mode: 0o755 });

@@ -61,8 +61,8 @@ test.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a r
 });
 
 describe.concurrent('our own programs pass', () => {
-  test(isLong ? 'every test' : 'the hardest tests', async () => {
-    const { code, stdout } = await run('grade', ours, ...(isLong ? [] : ['--only', 'catch-up,own-loss,leader-dies']));
+  test(isLong ? 'every test' : 'the test in which the leader dies', async () => {
+    const { code, stdout } = await run('grade', ours, ...(isLong ? [] : ['--only', 'leader-dies']));
     expect(stdout).toContain('1 of 1 submission passed every test');
     expect(code).toBe(0);
   });

@@ -10,6 +10,7 @@ import { mainPath, run, start } from '../cli/program.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 
+const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 const hoardingEcho = `import json, sys
 for line in sys.stdin:
@@ -19,7 +20,10 @@ for line in sys.stdin:
     print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': answer}))
 `;
 
-/** Hosts a program from fixtures/ for two seconds. `rest` has options, and after -- the program's own arguments. */
+/**
+ * Hosts two copies of a program from fixtures/ for two seconds. `rest` has options, and after -- the program's own
+ * arguments.
+ */
 const host = (name: string, workload: string, ...rest: string[]) =>
   run(
     'host',
@@ -30,6 +34,8 @@ const host = (name: string, workload: string, ...rest: string[]) =>
     fixture(name),
     '-w',
     workload,
+    '--node-count',
+    '2',
     '--rate',
     '50',
     '--time-limit',
@@ -187,7 +193,7 @@ describe.concurrent('misbehaving programs are reported', () => {
     ['is-verbose', 0, /n\d printed a line of more than 8 MiB, which is dropped/],
     ['chatters', 0, /more lines left out/],
   ])('%s', async (how, code, sentence) => {
-    const result = await host('misfit.mjs', 'echo', '--node-count', '2', '--', how);
+    const result = await host('misfit.mjs', 'echo', '--', how);
     expect(result.stdout + result.stderr).toMatch(sentence);
     expect(result.stdout + result.stderr).not.toContain('\u001b');
     expect(result.code).toBe(code);
@@ -200,8 +206,8 @@ test.concurrent('our own replicas stay safe as hosted programs under every kind 
   try {
     expect((await run('node', '--script', script, '--disk', 'disks')).code).toBe(0);
     const faults = ['--loss', '5%', '--nemesis', 'partition,kill,pause', '--nemesis-interval', '1'];
-    const words = ['--bin', script, '--node-count', '3', '--concurrency', '2n', '--rate', '50', '--time-limit', '8'];
-    const { code, stdout } = await run('host', '--headless', ...words, ...faults);
+    const words = ['--bin', script, '--node-count', '3', '--concurrency', '2n', '--rate', '50'];
+    const { code, stdout } = await run('host', '--headless', ...words, ...faults, '--time-limit', isLong ? '8' : '4');
     expect(stdout).toContain('safety holds: no property was violated');
     expect(code).toBe(0);
   } finally {

@@ -29,21 +29,37 @@ async function deliveriesFor(bug: string, ...words: string[]): Promise<number> {
   return stdout.match(/^deliver /gm)?.length ?? 0;
 }
 
-test('a proposer that ignores accepted values is found, and the schedule is shortened', async () => {
+describe.concurrent('bad input gets one sentence', () => {
+  test.each([
+    [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
+    [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
+    [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
+    [['-w', 'echo'], 3, /no request succeeded, even without faults; to see why, run "paxos-tui host --bin/],
+  ] as const)('%j', async (words, code, sentence) => {
+    const result = await hunt('paxos.mjs', ...words);
+    expect(result.stderr).toMatch(sentence);
+    expect(result.code).toBe(code);
+  });
+});
+
+test.concurrent('a proposer that ignores accepted values is found, and the schedule is shortened', async () => {
   // Without kills no program has to be started again, which takes most of the time.
   expect(await deliveriesFor('own-value', '--seed', '3', '--faults', 'none')).toBeLessThan(25);
 });
 
-test.each(bugs)('the saved schedule for %s breaks that version, but not the correct prototype', async (bug) => {
-  const wrong = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`), '--', bug);
-  expect(wrong.stdout).toContain('agreement is violated: ');
-  expect(wrong.code).toBe(1);
-  // The schedule with a kill also shows that the correct prototype recovers its promise.
-  if (!isLong && bug !== 'forgets-promise') return;
-  const right = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`));
-  expect(right.stdout).toContain('all properties hold so far');
-  expect(right.code).toBe(0);
-});
+test.concurrent.each(bugs)(
+  'the saved schedule for %s breaks that version, but not the correct prototype',
+  async (bug) => {
+    const wrong = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`), '--', bug);
+    expect(wrong.stdout).toContain('agreement is violated: ');
+    expect(wrong.code).toBe(1);
+    // The schedule with a kill also shows that the correct prototype recovers its promise.
+    if (!isLong && bug !== 'forgets-promise') return;
+    const right = await hunt('paxos.mjs', '--replay', fixture(`${bug}.txt`));
+    expect(right.stdout).toContain('all properties hold so far');
+    expect(right.code).toBe(0);
+  },
+);
 
 test('the saved schedule breaks a log that reorders its messages, but not a correct log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
@@ -104,19 +120,6 @@ test('a short search suggests a longer time limit', async () => {
   const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
   expect(stderr).toMatch(/can take thousands of schedules; .* --time-limit 2\n/);
   expect(code).toBe(0);
-});
-
-describe('bad input gets one sentence', () => {
-  test.each([
-    [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
-    [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
-    [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
-    [['-w', 'echo'], 3, /no request succeeded, even without faults; to see why, run "paxos-tui host --bin/],
-  ] as const)('%j', async (words, code, sentence) => {
-    const result = await hunt('paxos.mjs', ...words);
-    expect(result.stderr).toMatch(sentence);
-    expect(result.code).toBe(code);
-  });
 });
 
 describe.runIf(isLong)('a long search', () => {

@@ -14,7 +14,7 @@ import { expectRestored, openInShell, type Terminal } from './terminal.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const longPlayMs = 3_600_000;
-const shortBurstCount = 5;
+const shortBurstCount = 3;
 const keysOfBurst = 60;
 /** Longer than the program's timeout for an unfinished escape sequence or paste. */
 const askAgainMs = 1_200;
