@@ -55,7 +55,7 @@ test('the listener accepts the right key, and refuses another key, another clust
     [cluster, randomBytes(32)],
     ['fedcba9876543210', key],
   ] as const) {
-    expect(await comesIn(door.port, name, held)).not.toContain('418');
+    expect(await comesIn(door.port, name, held)).not.toContain('response: 418');
   }
   const plain = connect(door.port, '127.0.0.1');
   plain.on('error', () => {});

@@ -106,7 +106,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
     expect(code).toBe(expected);
   });
 
-  test('output that is not flushed is reported during the run, and the warning is withdrawn when it arrives', async () => {
+  test('unflushed output is reported during the run, and the warning is withdrawn when it arrives', async () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
