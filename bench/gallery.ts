@@ -83,7 +83,7 @@ The gallery has broken versions of Paxos, each with one wrong rule. Commands and
 version, and writes this page. The cluster and the faults of these schedules are chosen so that the wrong rule matters
 (\`src/sim/gallery/bug-setups.ts\`).
 
-- *Its property* is the property that the checker reports as violated for this quirk.
+- The column *its property* names the safety or progress property that the broken version violates.
 - *Seeds until violated* says how many seeds had to be tried before a run violated this property.
   *Seeds until disagreement* says how many had to be tried before a run decided two values.
   Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
@@ -99,7 +99,7 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-This table has no column for disagreement, because most of these quirks violate other properties.
+This table has no column for disagreement, because most broken versions of the log fail in other ways.
 
 - *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
 - *No scenario* means that the failing schedule cannot be written as a scenario.
