@@ -48,7 +48,10 @@ test('after a flood, datagrams are reported individually again', () => {
 test('flush() reports the summary before its window ends, and nothing is counted twice', () => {
   const { told, add, counter, endWindow } = start();
   for (let index = 0; index < 30; index++) add('garbage', index);
+  const reported = () => told.reduce((sum, { datagrams }) => sum + datagrams, 0);
+  expect(reported()).toBeLessThan(30);
   counter.flush();
+  expect(reported()).toBe(30);
   endWindow();
-  expect(told.reduce((sum, { datagrams }) => sum + datagrams, 0)).toBe(30);
+  expect(reported()).toBe(30);
 });

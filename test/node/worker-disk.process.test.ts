@@ -75,7 +75,9 @@ describe('a worker with a disk', () => {
     const sync = await visit.record(({ kind }) => kind === 'sync');
     const index = visit.records.indexOf(sync);
     expect(sync).toMatchObject({ kind: 'sync', records: 1 });
-    expect(visit.records.slice(0, index).some(({ kind }) => kind === 'step')).toBe(true);
+    expect(visit.records.slice(0, index)).toContainEqual(
+      expect.objectContaining({ kind: 'step', input: expect.objectContaining({ message: prepare(5) }) }),
+    );
   });
 
   test('removes a torn write, and recovers all records that it acknowledged', async () => {

@@ -127,7 +127,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
-    expect(textOf(stateAt(132, 40))).not.toContain('spared');
+    expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
     expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe('Restart a2 with its disk wiped? It will not vote in this run again.');

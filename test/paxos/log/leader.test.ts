@@ -133,10 +133,16 @@ describe('a resent command', () => {
   });
 
   test('in a second slot is not executed a second time', () => {
-    const stand = new ReplicaStand(two);
-    const add = put(1).replace('put k1 x', 'app k1 x');
-    stand.hear(one, proposal(ballot(1, one), 0, [add, add])).hear(one, heartbeat(ballot(1, one), 2));
+    const stand = new ReplicaStand(one);
+    const add = formatCommand({ session: 77, sequence: 1, acknowledgedUpTo: 0, operation: 'append k1 x' });
+    const get = formatCommand({ session: 77, sequence: 2, acknowledgedUpTo: 0, operation: 'get k1' });
+    stand.hear(two, proposal(ballot(1, two), 0, [add, add])).hear(two, heartbeat(ballot(1, two), 2));
     expect(stand.of('applied')).toHaveLength(2);
+    const own = stand.lead([], 2);
+    stand.hear(client, invoke(get));
+    stand.vote(two, own, 2);
+    const [reply] = stand.sent('client-reply');
+    expect(answersOf(reply?.message.answers ?? '')).toMatchObject([{ sequence: 2, result: 'x' }]);
   });
 
   test('is redirected to the leader by a replica that does not lead', () => {

@@ -197,7 +197,7 @@ describe('a challenge', () => {
       // The user sees only messages and disk writes. The explanations and the verdict give no hint.
       expect(playedCommands.at(-1)?.explanation[0]).toBe('Ben receives prepare 1.Cal from Cal');
       expect({ pages: JSON.stringify(playedCommands), verdict }).toEqual({
-        pages: expect.not.stringMatching(/quirk|write it down|hides/),
+        pages: expect.not.stringMatching(/quirk|does not write|hides/),
         verdict: { state: 'withheld', property: '', text: '' },
       });
       const right = String(at + 1);
