@@ -162,7 +162,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  return `${labels} learned ${orderedLineCount} of ${learned}; the rest came from clients that exited`;
+  return `${labels} learned ${orderedLineCount} of ${learned}; the rest may be missing, since their clients exited`;
 }
 
 // Expectation `answered` of a log: every operation in the workload of every running client has its answer, and every

@@ -99,10 +99,10 @@ const decreePropertySentences = {
   'promise-monotone': 'no acceptor lowered its promise, even after a restart',
   'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
   'one-value-per-ballot': 'no ballot carried two values',
-  'safe-at': 'each proposal had a quorum of promises, and kept the value of the highest ballot that they reported',
+  'safe-at': 'each proposal had a quorum of promises, and took the value of the highest-ballot vote in them, if any',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'everybody learned the decision after enough time without faults',
+  progress: 'everybody learned the decision once faults had stopped for long enough',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -144,7 +144,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'while too few acceptors were running for a quorum, no newly submitted value was learned',
+  'needs-quorum': 'no newly submitted value was learned while less than a quorum of acceptors was running',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -156,21 +156,22 @@ const hostedPropertySentences = {
   'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
-  'nothing-invented': 'each read returned only values that had been added',
+  'nothing-invented': 'each read returned only values that a client had added',
   'nothing-lost': 'every acknowledged value is in the final read of every node',
-  'right-sum': 'each final read returned the sum of all additions',
-  linearizability: 'the operations behaved as if they ran one at a time, each between its call and its answer',
+  'right-sum': 'each final read of the counter returned the sum of all additions',
+  linearizability: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
   'unique-offsets': 'no two messages got the same position (offset) in the same log',
-  'nothing-skipped': 'when a client read (polled) a log, the answer had no gap where an acknowledged message belongs',
+  'nothing-skipped': 'when a client read (polled) a log, no acknowledged message was skipped',
   'growing-offsets':
-    'when a client read (polled) a log, the messages came in order and began no earlier than requested',
-  'committed-offsets': 'no node overstated how far the clients had marked a log as processed (the committed offset)',
-  'read-uncommitted': 'transactions overwrote each other in one consistent order, the same for all keys',
+    'when a client read (polled) a log, the messages came in order, and none was from before the requested position',
+  'committed-offsets': 'clients report how far they have read a log (the committed offset); no node claimed more',
+  'read-uncommitted': 'the writes of different transactions took effect in the same order on all keys',
   'read-committed':
-    'no transaction read an aborted or unfinished write, or a write of a transaction that must come after it',
+    'no transaction saw a value that was rolled back, was only intermediate, or came from a later transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
-  'strict-serializable': 'the transactions behaved as if they ran one at a time, in real-time order',
+  'strict-serializable':
+    'the transactions behaved as if they ran one at a time, in an order that agrees with real time',
   agreement: 'all answers contained the same decided value',
   validity: 'the decided value was one that a client had proposed',
   invariants: 'each invariant of the protocol held after every step',

@@ -93,8 +93,8 @@ export class Violations {
     const lost = this.#lostCauseOf(second);
     if (lost === null) this.addNeverReportedEvent(property, text, first, second);
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
-      const steps = `steps of ${this.label(lost)} that are missing from the recording`;
-      this.#unexplained.add(`${text}; this may be a false alarm, since it follows from ${steps}`);
+      const steps = `some steps of ${this.label(lost)} are missing from the recording`;
+      this.#unexplained.add(`${text}; this may be a false alarm, because ${steps}`);
     }
   }
 
@@ -207,8 +207,8 @@ export function configurationWords(violations: Violations, configuration: Member
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
   );
   return (
-    `configuration ${number}, which applies from slot ${from} on, needs quorums of ${quorumAnswersText(quorums)}, ` +
-    `and has the members ${formatList(each)}`
+    `configuration ${number}, which applies from slot ${from} on. Its quorums need ${quorumAnswersText(quorums)}, ` +
+    `and its members are ${formatList(each)}`
   );
 }
 

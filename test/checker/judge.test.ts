@@ -172,7 +172,7 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'p1 proposes 2.p1 = y, but either it has too few promises or they require another value',
+      text: 'p1 proposes 2.p1 = y, but the promises it received are too few or force a different value',
       evidence: [
         { text: 'it had received promises from a3 (which had accepted 1.p0 = x) and a4 (which had accepted nothing)' },
         {},
@@ -186,7 +186,7 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'the proposal 2.p1 = y is made in decree 0, although x was chosen in the lower ballot 1.p0',
+      text: '2.p1 = y is proposed in decree 0, although x was chosen in the lower ballot 1.p0',
     });
   });
 

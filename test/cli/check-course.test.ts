@@ -67,7 +67,11 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);
   expect(something.stdout).toMatch(
-    /^ {11}learn2, line 1: "7" was learned with only 1 of 3 acceptors running; the file has 2 more values$/m,
+    new RegExp(
+      '^ {11}learn2, line 1: "7" was learned without a quorum \\(only 1 of 3 acceptors running\\); ' +
+        'the file has 2 more values$',
+      'm',
+    ),
   );
   expect(something.code).toBe(1);
 });

@@ -102,7 +102,7 @@ describe('a preset with a quirk', () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
     expect(stdout).toContain(
-      'safe-at: p0 proposes 1.p0 = x, but either it has too few promises or they require another value',
+      'safe-at: p0 proposes 1.p0 = x, but the promises it received are too few or force a different value',
     );
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);

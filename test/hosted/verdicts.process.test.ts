@@ -81,12 +81,12 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- split',
-      /unique-offsets: two messages got the same position \(offset \d+\) in the log of key \d/,
+      /unique-offsets: two messages got the same position \(offset \d+\) in the log named \d/,
     ],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- drops',
-      /nothing-skipped: message \d+ is lost: .* \(offset\) \d+ in the log of key \d/,
+      /nothing-skipped: message \d+ is lost\. .* \(offset\) \d+ in the log named \d/,
     ],
     ['transactions.mjs', '-w txn-list-append --node-count 2 -- split', /read-uncommitted: T1 read \d+ at position \d+/],
     [
@@ -117,16 +117,16 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .* after c\d/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
-    ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned the log of key \d out of order/],
+    ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned the log named \d out of order/],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that clients have processed the log of key \d up to position \d+/,
+      /committed-offsets: n\d says that clients have reported reading the log named \d up to position \d+/,
     ],
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T2 read .* aborted \(an aborted read; see G1a/,
+      /read-committed: transaction T2 read .* aborted \(an aborted read; docs\/hosting\.md explains it as G1a/,
     ],
     [
       'transactions.mjs',

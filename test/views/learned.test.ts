@@ -180,7 +180,9 @@ describe('the three checks', () => {
     run.prints(l1, 1, '7').prints(l2, 1, '7');
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
-      text: 'l1 and l2 learned 2 of 3 submitted values, in the same order; the rest came from clients that exited',
+      text:
+        'l1 and l2 learned 2 of 3 submitted values, in the same order; ' +
+        'the rest may be missing, since their clients exited',
     });
   });
 });

@@ -140,8 +140,10 @@ export class ConfigurationChecker {
     this.#activatedByQuorum.set(text, configuration);
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
-    const how = `the newer of the two no longer lists ${this.#names(left)} with the same disk as before`;
-    charge(`it conflicts with configuration ${other.number}, since ${how}`);
+    const newer = Math.max(other.number, configuration.number);
+    const rule = 'A later configuration must keep every acceptor, with the disk that holds its votes';
+    const how = `configuration ${newer} drops ${this.#names(left)} or names a different disk`;
+    charge(`it conflicts with configuration ${other.number}. ${rule}, but ${how}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -156,9 +158,9 @@ export class ConfigurationChecker {
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
       const sizes = `its quorums need ${quorumAnswersText(quorums)}`;
-      return `${sizes}, but each must be a majority of ${this.#acceptorsMax} acceptors, or quorums might not overlap`;
+      return `${sizes}. To be sure to overlap, quorums must have more than half of the ${this.#acceptorsMax} acceptors`;
     }
-    if (from !== 0) return `it begins at slot ${from}, but in a broadcast every configuration must cover all slots`;
+    if (from !== 0) return `it applies only from slot ${from} on. In a broadcast, it must apply from the start`;
     return null;
   }
 

@@ -94,7 +94,7 @@ export class SubmittedValues {
       const text = `slot ${slot} contains ${quoteBytes(value)}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value is marked as request ${sequence} of client session ${session}, but no client had sent that request`,
+        `the value claims to be request ${sequence} of the client with session id ${session}, but nobody had sent it`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;
@@ -121,7 +121,7 @@ export class SubmittedValues {
    */
   isSubmitterUnknown(value: string, where: string): boolean {
     if (!this.#wasClientKilled) return false;
-    const reason = `the recording does not show which client submitted ${quoteBytes(value)} ${where}`;
+    const reason = `the recording does not show whether any client submitted ${quoteBytes(value)} ${where}`;
     if (this.unknownReasons.size < unknownReasonsMax) this.unknownReasons.add(reason);
     return true;
   }

@@ -107,8 +107,8 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `the recording lacks this step, but shows that ${who} had the vote on its disk by then`;
-      return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}; ${proof}.`;
+      const proof = `The vote itself was not recorded, but ${who} had it on disk by then`;
+      return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
     return `${what}; ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
@@ -124,7 +124,7 @@ function earlierPromiseText(
   certificateNames: CertificateNames,
 ): string {
   if (heardBy !== null)
-    return `the recording lacks this step, but shows that ${certificateNames.nodeLabel(heardBy)} received the vote`;
+    return `the vote itself was not recorded, but ${certificateNames.nodeLabel(heardBy)} received it`;
   if (promised === null) return 'it had made no promise before, so it was free to accept';
   const order = compareBallots(promised, ballot);
   if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
@@ -228,7 +228,7 @@ function proposalSentence(
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
   const over = lower.length === 0 ? '' : `; ${reports(lower)}, but that ballot is lower`;
-  return `${opening} ${who} ${because}${over} (promises from ${heard}).`;
+  return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 
 /** Example: "a2 reported 1.p0 = x". */
@@ -250,7 +250,7 @@ function learnedDecisionSentences(
 ): readonly string[] {
   if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
   const how = {
-    counted: votes.length < quorum.phase2 ? 'mistook too few votes for a quorum' : 'counted a quorum',
+    counted: votes.length < quorum.phase2 ? 'counted too few votes as a quorum' : 'counted a quorum',
     told: 'told',
     recovered: 'found it on disk',
   } as const;

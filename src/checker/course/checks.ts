@@ -361,7 +361,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const others = 'values are missing or were never proposed (see above)';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    `a different number of times than proposed${hasOthers ? `. In addition, other ${others}` : ''}`;
+    `too often or not often enough${hasOthers ? `. In addition, other ${others}` : ''}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }
@@ -394,7 +394,8 @@ function checkNothingLearned({ learned, fileNames, tooFewAcceptorsText }: Checke
     const [value] = values;
     if (value === undefined) continue;
     const rest = values.length === 1 ? '' : `; the file has ${formatQuantity(values.length - 1, 'more value')}`;
-    const text = `${name}, line 1: ${quoteBytes(value)} was learned with only ${tooFewAcceptorsText}${rest}`;
+    const how = `without a quorum (only ${tooFewAcceptorsText})`;
+    const text = `${name}, line 1: ${quoteBytes(value)} was learned ${how}${rest}`;
     findings.add(() => ({ file: name, line: 1, value, text }));
   }
   const verb = learned.length === 1 ? 'is' : 'are';

@@ -155,8 +155,8 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const never = `fewer acceptors have been running than the ${this.#quorum} that a quorum needs`;
-      const sentence = `${label} learned ${quoteBytes(text)}, although ever since it was submitted, ${never}`;
+      const never = `Since that value was submitted, fewer than ${this.#quorum} acceptors have been running`;
+      const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }
   }

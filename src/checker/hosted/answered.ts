@@ -99,7 +99,7 @@ export class HostedAnswerTracker {
       return `${formatList(silentNodes.map(label))} no longer ${answer}, although all faults have ended`;
     }
     if (finals.length === 0 || finals.some(([, outcome]) => outcome === 'fulfilled')) return null;
-    return 'all nodes refuse requests, although all faults have ended';
+    return 'all nodes now refuse requests, although all faults have ended';
   }
 }
 

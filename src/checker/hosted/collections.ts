@@ -87,7 +87,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
       return [
         {
           read,
-          text: `${this.violations.label(node)} did not answer when a client read its data at the end of the run${why}`,
+          text: `${this.violations.label(node)} did not answer a client's read at the end of the run${why}`,
           acknowledgedOperation: null,
         },
       ];
@@ -227,7 +227,7 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `, and ${formatQuantity(this.#open.size, 'addition')} with an unknown outcome cannot explain the gap`;
+          : `. The ${formatQuantity(this.#open.size, 'addition')} with an unknown outcome cannot explain the gap`;
       const who = this.violations.label(read.node);
       const sum = `the acknowledged additions sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;

@@ -88,7 +88,7 @@ export class HostedRunChecker {
   #checkSequence(node: NodeId, sequence: number): void {
     if (this.settings.nodes.includes(node) || this.settings.services.includes(node)) return;
     if (sequence !== (this.#nextSequence.get(node) ?? 0)) {
-      this.violations.addUnknownReason(`trace records of ${this.violations.label(node)} are missing`);
+      this.violations.addUnknownReason(`some steps of ${this.violations.label(node)} are missing from the recording`);
     }
     this.#nextSequence.set(node, sequence + 1);
   }

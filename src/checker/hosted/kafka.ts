@@ -70,7 +70,7 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'acknowledged message')}`;
     const times = formatQuantity(this.#rewindCount, 'time');
-    const rewound = `the position up to which clients have processed a log (the committed offset) moved back ${times}`;
+    const rewound = `the clients' saved reading position (the committed offset) moved back ${times}`;
     this.violations.limits = [
       ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
       ...(this.#rewindCount === 0 ? [] : [`${rewound}, so clients may read some messages twice`]),
@@ -100,9 +100,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first had ${before} there, and later ${now}`
-        : `${one} has ${before} there, but ${other} has ${now}`;
-    const text = `two messages got the same position (offset ${seen.offset}) in the log of key ${key}: ${who}`;
+        ? `${one} first had message ${before} there, and later message ${now}`
+        : `${one} has message ${before} there, but ${other} has message ${now}`;
+    const text = `two messages got the same position (offset ${seen.offset}) in the log named ${key}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -116,8 +116,8 @@ export class KafkaChecker implements WorkloadChecker {
       if (wrong > 0) {
         const what =
           wrong === 1
-            ? `was asked for the log of key ${key} from position (offset) ${from} on, but returned`
-            : `returned the log of key ${key} out of order: first position (offset) ${offsets[wrong - 1]}, and then`;
+            ? `was asked to read the log named ${key} starting at position (offset) ${from}, but returned`
+            : `returned the log named ${key} out of order: position (offset) ${offsets[wrong - 1]} came before`;
         const text = `${this.#label(poll.node)} ${what} position ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);
         continue;
@@ -171,13 +171,13 @@ export class KafkaChecker implements WorkloadChecker {
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
-      `message ${shortenedText(message)} is lost: ${who} had acknowledged it at position (offset) ${offset} in the ` +
-      `log of key ${key}, but when a client read that log, ${where} skipped ahead to position ${before}`;
+      `message ${shortenedText(message)} is lost. It was acknowledged by ${who} at position (offset) ${offset} ` +
+      `in the log named ${key}. When a client read that log, ${where} left it out and went on at position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `message ${shortenedText(message)} from position (offset) ${offset} in the log of key ${key}`;
+    const what = `message ${shortenedText(message)} from position (offset) ${offset} in the log named ${key}`;
     const text = `${this.#label(operation.node)} returned ${what}, but no client had sent that message in this run`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
@@ -224,7 +224,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `clients have processed the log of key ${key} up to position ${offset} (the committed offset)`;
+  `clients have reported reading the log named ${key} up to position ${offset} (the committed offset)`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

@@ -103,8 +103,12 @@ const expectedAnswerFields: {
     poll: ['msgs', 'a list of [offset, message] pairs for each key'],
     list_committed_offsets: ['offsets', 'an offset for each key'],
   },
-  'txn-list-append': { txn: ['txn', 'the requested operations, each read filled in with the list stored at its key'] },
-  'txn-rw-register': { txn: ['txn', 'the requested operations, each read filled in with the value stored at its key'] },
+  'txn-list-append': {
+    txn: ['txn', 'the requested operations, with the list that was found added to every read operation'],
+  },
+  'txn-rw-register': {
+    txn: ['txn', 'the requested operations, with the value that was found added to every read operation'],
+  },
   consensus: { propose: ['value', 'anything'] },
 };
 
@@ -126,9 +130,9 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the requested operations, each read filled in with the value stored at its key': (value, { txn }) =>
+  'the requested operations, with the value that was found added to every read operation': (value, { txn }) =>
     matchesTransaction(value, txn, () => true),
-  'the requested operations, each read filled in with the list stored at its key': (value, { txn }) =>
+  'the requested operations, with the list that was found added to every read operation': (value, { txn }) =>
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 

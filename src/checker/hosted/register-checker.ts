@@ -79,7 +79,7 @@ export class RegisterChecker implements WorkloadChecker {
     const finding = withOlder === 'fits' ? first : withOlder;
     if (finding === 'unknown') {
       this.violations.addUnknownReason(
-        `key ${shortenedText(name)} had too many concurrent operations to check their order`,
+        `key ${shortenedText(name)} had so many concurrent operations that their order could not be checked`,
       );
       return;
     }
@@ -126,7 +126,7 @@ type NodeLabel = (node: NodeId) => string;
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
-  if (culprit === undefined) return `no valid order of the operations on key ${key} explains their results`;
+  if (culprit === undefined) return `the results for key ${key} are impossible if operations run one at a time`;
   const { client, callIndex } = culprit.operation;
   const what = `${label(client)} ${describeResult(culprit)} key ${key}`;
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
@@ -150,12 +150,13 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    return `${what}, although ${cas} had already found that the key did not hold ${shortenedText(seen)}`;
+    const noWrite = 'and no write explains the change';
+    return `${what}. But ${cas} had already found that the value was not ${shortenedText(seen)}, ${noWrite}`;
   }
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null
-    ? `${what}, which is impossible in any valid order of the operations`
-    : `${what}, which nobody had written in this run`;
+    ? `${what}. This result is impossible if operations run one at a time`
+    : `${what}, but nobody had written that value in this run`;
 }
 
 /** Describes one operation as a line of the evidence. */
@@ -187,7 +188,7 @@ const describeAttempt = ({ operation: { request }, writtenValue }: Access): stri
 
 function describeResult({ observedValue, failedCasExpected, writtenValue }: Access): string {
   if (failedCasExpected !== null)
-    return `tried a compare-and-set, which did not find the expected value ${valueText(failedCasExpected)} at`;
+    return `tried a compare-and-set and did not find the expected value ${valueText(failedCasExpected)} at`;
   if (observedValue === null) return `wrote ${valueText(writtenValue)} to`;
   if (writtenValue !== null) return `changed ${valueText(observedValue)} to ${valueText(writtenValue)} at`;
   return observedValue === noValue ? 'found no value at' : `read ${valueText(observedValue)} from`;

@@ -186,8 +186,8 @@ export class TransactionChecker implements WorkloadChecker {
       }
     }
     const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is unknown`;
-    const why = 'their transactions did not read the key first, so nothing shows which value each write replaced';
-    return unordered === 0 ? [] : [`${what}: ${why}`];
+    const why = 'Only a read just before a write shows which value it replaced, and these writes had no such read';
+    return unordered === 0 ? [] : [`${what}. ${why}`];
   }
 
   #key(name: unknown): KeyHistory {
@@ -216,11 +216,11 @@ export class TransactionChecker implements WorkloadChecker {
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each)))
-        return { ...step, contradiction: 'so it saw a value that it wrote itself only later' };
+        return { ...step, contradiction: 'so it saw its own write before making that write' };
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but after its own earlier reads and writes it should have got ${known}` };
+      return { ...step, contradiction: `but its own earlier reads and writes imply ${known}` };
     });
   }
 
@@ -241,7 +241,7 @@ export class TransactionChecker implements WorkloadChecker {
     }
     if (!this.hasLists) return;
     if (new Set(values).size < values.length) {
-      this.#reportWrongRead(reader, `read a list with a duplicate element from key ${key.name}: ${listText(values)}`);
+      this.#reportWrongRead(reader, `read key ${key.name} and got a list with a duplicate: ${listText(values)}`);
       key.isAmbiguous = true;
       return;
     }
@@ -543,7 +543,7 @@ export class TransactionChecker implements WorkloadChecker {
     if (isBackInTime)
       told.push(`${name(cycle.at(-1)?.to ?? 0)} was answered before ${name(cycle[0]?.from ?? 0)} began`);
     const facts = `${told.join('; ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
-    const sentence = `these transactions fit no valid order: ${facts}`;
+    const sentence = `these transactions cannot be put in any order: ${facts}`;
     const transactions = places.flatMap((place) => this.#transactions[place] ?? []);
     return { model, sentence, transactions, keys: new Set(cycle.flatMap(({ key }) => keys[key] ?? [])) };
   }
@@ -559,7 +559,7 @@ type ReportAnomaly = (
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
 /** Names an anomaly, and says where the manual explains Adya's code for it. */
-const anomalyReference = (name: string, code: string): string => `(${name}; see ${code} in docs/hosting.md)`;
+const anomalyReference = (name: string, code: string): string => `(${name}; docs/hosting.md explains it as ${code})`;
 
 /** Returns Adya's name for the anomaly, in parentheses. */
 function anomalyName(cycle: readonly Dependency[]): string {

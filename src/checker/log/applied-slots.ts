@@ -144,7 +144,7 @@ export class AppliedSlots {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
-      const text = `${who} has a snapshot of the slots below ${slot} that does not match the reported checksum`;
+      const text = `${who} has a snapshot of the slots below ${slot} that does not match the checksum it reported`;
       const first = evidence(told.origin, `the snapshot's content has the checksum ${hexDigest(digestOfText(own))}`);
       const second = evidence(told.origin, `${who} reported the checksum ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
@@ -166,7 +166,7 @@ export class AppliedSlots {
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
       const whose =
         origin.node === null
-          ? 'that results from executing the decided log'
+          ? 'that results from executing the decided commands'
           : `of ${this.violations.label(origin.node)}`;
       return `the snapshot ${whose} has the checksum ${hexDigest(value.digest)}`;
     };
@@ -240,7 +240,7 @@ export class AppliedSlots {
       const text = `two values are applied in slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
-        `other nodes had applied ${known} in this slot (too long ago to show the value itself)`,
+        `other nodes had applied ${known} in this slot (the checker no longer has the value itself)`,
       );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`);
       this.violations.addViolation('agreement', text, first, second);
@@ -257,7 +257,7 @@ export class AppliedSlots {
     origin: EvidenceRecord,
   ): void {
     const label = this.violations.label(node);
-    const text = `the log of ${label} up to slot ${slot} differs from what a node applied earlier`;
+    const text = `the log of ${label} up to slot ${slot} differs from an earlier report of the same slots`;
     const who =
       expectedOrigin === null || expectedOrigin.node === null
         ? 'other nodes'

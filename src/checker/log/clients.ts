@@ -183,7 +183,7 @@ export class ClientChecker {
     // the command may be decided twice with different ids. That is still one operation.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains "${now}" under a request number that its client had already used for "${then}"`;
+    const text = `slot ${slot} contains "${now}", but the client had already used that request number for "${then}"`;
     const request = requestText(session, sequence);
     const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
@@ -279,10 +279,12 @@ export class ClientChecker {
       );
       return;
     }
-    const what = `"${answer.result}" for ${asked.operation}`;
+    const what = `"${answer.result}" for "${asked.operation}"`;
     const label = this.violations.label(asked.client);
     const applied = `the replica had applied everything before slot ${first.slot}`;
-    const text = `${label} got ${what}, but should have got "${results[0]}", since ${applied}`;
+    const text =
+      `${label} got ${what}. The replica had applied everything before slot ${first.slot}, ` +
+      `and those commands give the result "${results[0]}"`;
     const before = evidence(first.origin, `when it answered the read, ${applied}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
@@ -348,9 +350,9 @@ export class ClientChecker {
       );
       return;
     }
-    const text = `slot ${slot} contains "${command.operation}", which no client invoked`;
+    const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command is marked as ${request}, but no client had sent that request`);
+    const first = evidence(executed.origin, `the command claims to be ${request}, but nobody had sent it`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -365,7 +367,7 @@ export class ClientChecker {
     this.#total = total;
     if (before === total) return;
     const text = `slot ${executed.slot} changes the sum of all balances from ${before} to ${total}`;
-    const first = evidence(executed.origin, `the balances added up to ${before}`);
+    const first = evidence(executed.origin, `the balances of all bank accounts added up to ${before}`);
     this.violations.addViolation('bank-total', text, first, this.#appliedEvidence(executed));
   }
 
@@ -508,8 +510,8 @@ export class ReadsOfKilledReplicas {
     if (wasReadable === null || !isTold) return 'unknown';
     const label = this.violations.label(client);
     const text =
-      `${label} got "${answer.result}" for ${operation}, ` +
-      'but this was not the correct result at any time since the read began';
+      `${label} got "${answer.result}" for "${operation}", ` +
+      'but that was never the correct result after the read began';
     const first = evidence(
       origin,
       `${label} invoked "${operation}"; the slots below ${from} had taken effect by then, so the read must see them`,

@@ -90,8 +90,8 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `its last snapshot covered only the slots below ${before.snapshotBelow}`;
-      const text = `${label} restarts as if it had a snapshot of the slots below ${held.snapshotBelow}, but ${known}`;
+      const known = `Its last snapshot covered only the slots below ${before.snapshotBelow}`;
+      const text = `${label} restarts and claims a snapshot of the slots below ${held.snapshotBelow}. ${known}`;
       const first = evidence(
         origin,
         `the recording does not show that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
@@ -274,10 +274,11 @@ export class LogProperties {
 
   #reportVoteOfNonMember(acceptor: Acceptor, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const text = `${label} accepts ${words}, but it was never made a member with its current disk`;
+    const text = `${label} accepts ${words}, but it is not a member: it never joined with the disk that it has now`;
     const first = evidence(
       origin,
-      `a member is a node with one particular disk, and no list of members has ${label} with the disk ${acceptor.disk}`,
+      `no list of members has ${label} with its current disk (id ${acceptor.disk}). ` +
+        'A node counts as a member only with the disk that is listed for it',
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }
@@ -302,7 +303,7 @@ export class LogProperties {
     const label = this.violations.label(acceptor.node);
     const value = batchOrDigestText(digest, valueTextOf(history, digest));
     const what = slotProposalText(value, history.slot, this.violations.ballotText(ballot));
-    const text = `${label} accepts ${what}, but it is not among the members that may vote on this slot`;
+    const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
       `the members of configuration ${configuration.number} vote on slot ${history.slot}, and ${label} is not a member`,

@@ -38,7 +38,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned all slots in order, without a gap, starting over whenever it restarted',
+    broadcastSentence: 'each learner learned all slots in order, without a gap (after a restart, it begins again)',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',
@@ -50,7 +50,7 @@ const properties = {
     sentence: 'each slot was decided by a quorum of the nodes that were members for that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'no quorum counted an acceptor from another run of the cluster, or one that had lost its disk',
+    broadcastSentence: 'no quorum included an acceptor that had lost its disk or was left over from an earlier run',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered its promise, even after a restart',
@@ -74,7 +74,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'safe-at': {
-    sentence: 'each proposal had a quorum of promises, and kept the value of the highest ballot that they reported',
+    sentence: 'each proposal had a quorum of promises, and took the value of the highest-ballot vote in them, if any',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -110,7 +110,7 @@ const properties = {
     broadcastSentence: 'every value that was acknowledged to a client is decided',
   },
   linearizability: {
-    sentence: 'the operations behaved as if they ran one at a time, each between its call and its answer',
+    sentence: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
     paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: null,
@@ -123,10 +123,10 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'every client got an answer after enough time without faults',
+    sentence: 'every client got an answer once faults had stopped for long enough',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'every client learned the decision after enough time without faults',
+    broadcastSentence: 'every client got an answer once faults had stopped for long enough',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -141,7 +141,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and every value was learned after enough time without faults',
+    sentence: 'no learner skipped a value, and every value was learned once faults had stopped for long enough',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
@@ -175,7 +175,8 @@ export const broadcastPropertySentences = createPropertySentences(
 /** Returns a sentence that cites the paper's label, with a leading space. Empty if the paper has no label for it. */
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
-  return paperLabel === null ? '' : ` For a log, see ${paperLabel} in the paper "Paxos Made Moderately Complex".`;
+  if (paperLabel === null) return '';
+  return ` The paper "Paxos Made Moderately Complex" states this for a log, under the label ${paperLabel}.`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

@@ -209,7 +209,7 @@ export class SlotRunChecker {
     if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
     const text =
       `the recording does not show what ${this.violations.label(node)} did before its restart ` +
-      `(it had been started ${incarnation} times by then)`;
+      `(the recording begins with start number ${incarnation} of that node)`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }
@@ -273,7 +273,8 @@ class ProgressChecker {
     const { client, operation, origin } = first;
     const seconds = Math.round(this.#faultFreeMs / 1000);
     const label = this.violations.label(client);
-    const text = `${label} still waits for the answer to ${operation}, although there were no faults for ${seconds} s`;
+    const noFaults = `there were no faults for ${seconds} s`;
+    const text = `${label} still waits for the answer to "${operation}", although ${noFaults}`;
     const { nodesText } = this.servingNodes;
     const last = `all ${nodesText} were up and reachable for ${seconds} s, but no client got an answer`;
     this.violations.addMissingEvent(

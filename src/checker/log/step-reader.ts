@@ -201,7 +201,7 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const text = `${label} never accepted ${what}, but claims so in its promise for ballot ${promisedBallot}`;
+    const text = `${label} never accepted ${what}, but reports that vote in its promise for ballot ${promisedBallot}`;
     violations.addMissingEvent(
       'safe-at',
       text,
@@ -211,8 +211,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `in its promise for ballot ${violations.ballotText(ballot)}, ${label} reports no votes for the slots below ` +
-      `${compactedBelow}, as if a snapshot had replaced them, but it has no such snapshot`;
+      `${label} claims to have a snapshot of the slots below ${compactedBelow}, but has no such snapshot. ` +
+      `Its promise for ballot ${violations.ballotText(ballot)} leaves out the votes for those slots`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -151,7 +151,7 @@ function judgeHigherBallot(
   const what = `${violations.ballotText(ballot)} = ${value}`;
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `the proposal ${what} is made in decree ${decree}, although ${lower}`;
+  const text = `${what} is proposed in decree ${decree}, although ${lower}`;
   const second = evidence(other.origin, `${violations.ballotText(ballot)} carried ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, chosen), second);
 }
@@ -254,7 +254,7 @@ export function judgeProposal(
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
   const who = violations.label(node);
-  const text = `${who} proposes ${what}, but either it has too few promises or they require another value`;
+  const text = `${who} proposes ${what}, but the promises it received are too few or force a different value`;
   const heard = formatList(
     [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
   );

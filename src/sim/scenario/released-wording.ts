@@ -70,6 +70,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/ holds (?!all |them )([^;]+?) until you release them/g, ' holds all $1 messages until you release them'],
   [/, (\S+ messages until you release them)/g, ' and $1'],
   ['its sender now has a different disk', 'its sender has a new disk and may have forgotten its promises'],
+  // Earlier versions wrote these operations and keys without quotes, so the quotes are removed for the comparison.
+  [/(still waits for the answer to )"(.*)"(, although there were no faults)/, '$1$2$3'],
+  [/" for "(.*)"(\. The replica had applied everything|, but that was never the correct result)/, '" for $1 $2'],
+  [/(is impossible if the operations on key )"(.*)"( run one at a time)/, '$1$2$3'],
 ];
 
 /** Returns the same text for two lines that mean the same. `command` is the command that they answer. */

@@ -104,7 +104,7 @@ describe('the checker cannot verify', () => {
     script.decides(2, x);
     expect(judged(script, 'steps')).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording does not show which client submitted "x" in slot 2'],
+      unknown: ['the recording does not show whether any client submitted "x" in slot 2'],
       found: [],
     });
   });
@@ -129,7 +129,7 @@ describe('the checker cannot verify', () => {
       script.acts(l2, ...applied, { type: 'chat-log', from: index === 0 ? 2 : from, lines: [line] });
     }
     const verdict = judged(script, 'steps');
-    expect(verdict.unknown).toEqual(['the recording does not show what l2 printed before this dashboard attached']);
+    expect(verdict.unknown).toEqual(['the recording does not show what l2 printed before the dashboard connected']);
     expect(verdict.found.map(({ property }) => property)).toEqual(found);
   });
 

@@ -24,14 +24,14 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a value was decided twice, and a learner prints it twice',
     levels: steps,
-    text: 'l1 printed 3 lines, but should have printed 2 for the slots below 3',
+    text: 'l1 printed 3 lines, but the slots below 3 contain 2 lines',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
     property: 'executed-once',
     rule: 'a learner repeats a line that it had printed',
     levels: steps,
-    text: 'l1 prints line 1 again, although it had already printed 2 lines',
+    text: 'l1 prints line 1 again; it has already printed 2 lines',
     breaks: (script) => script.acts(l1, { type: 'chat-log', from: 0, lines: ['7'] }),
   },
   {
@@ -83,7 +83,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a learner skips a value of a slot',
     levels: steps,
-    text: 'l2 printed 2 lines, but should have printed 3 for the slots below 3: it skipped "x" in slot 2',
+    text: 'l2 printed 2 lines, but the slots below 3 contain 3 lines. It skipped "x" in slot 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);
@@ -106,7 +106,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'progress',
     rule: 'a client never gets an answer',
     levels: steps,
-    text: 'c1 still waits for the answer to x, although there were no faults for 30 s',
+    text: 'c1 still waits for the answer to "x", although there were no faults for 30 s',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       waits(script, 31_000);

@@ -85,7 +85,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'a wiped acceptor votes, although its new disk is not a member',
     levels: both,
-    text: ' for slot 2 in ballot 1.p1, but it was never made a member with its current disk',
+    text: ' for slot 2 in ballot 1.p1, but it is not a member: it never joined with the disk that it has now',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -119,8 +119,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
-      'no longer lists a3 with the same disk as before',
+      'configuration 1 is invalid: it conflicts with configuration 0. A later configuration must keep every ' +
+      'acceptor, with the disk that holds its votes, but configuration 1 drops a3 or names a different disk',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -128,8 +128,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0, since the newer of the two ' +
-      'no longer lists a3 with the same disk as before',
+      'configuration 1 is invalid: it conflicts with configuration 0. A later configuration must keep every ' +
+      'acceptor, with the disk that holds its votes, but configuration 1 drops a3 or names a different disk',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -139,7 +139,9 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
-    text: 'its quorums need 1 promise and 1 vote, but each must be a majority of 3 acceptors',
+    text:
+      'its quorums need 1 promise and 1 vote. ' +
+      'To be sure to overlap, quorums must have more than half of the 3 acceptors',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
@@ -217,7 +219,9 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader ignores the votes that promises report',
     levels: steps,
-    text: 'p2 proposes "x" for slot 0 in ballot 2.p2, but either it has too few promises or they require another value',
+    text:
+      'p2 proposes "x" for slot 0 in ballot 2.p2, ' +
+      'but the promises it received are too few or force a different value',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [

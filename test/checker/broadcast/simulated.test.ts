@@ -20,7 +20,8 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 }
 
 /** Reasons for an unknown verdict that are expected if kills lost both records of a vote or a submission. */
-const isLost = /the recording does not show|may have voted in steps that are missing|since it follows from steps of/;
+const isLost =
+  /the recording does not show|may have voted in steps that are missing|false alarm, because some steps of/;
 
 test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', () => {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

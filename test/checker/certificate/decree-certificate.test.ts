@@ -124,7 +124,7 @@ describe('the certificate of an adopted value', () => {
     expect(sentencesOf(adopted())[0]).toEqual(
       expect.arrayContaining([
         expect.stringMatching(
-          /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x \(promises from a3 and a4\)\.$/,
+          /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x\. The promises came from a3 and a4\.$/,
         ),
         expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it could propose any value\.$/),
         expect.stringMatching(/^a4 accepted 2\.p1 = x .*; it had promised 2\.p1 and nothing higher\.$/),
@@ -225,7 +225,7 @@ describe('certificates of broken or incomplete runs', () => {
     const sentences = sentencesOf(script)[0];
     expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x at some time before .* a3 had the vote on its disk by then\.$/),
+      expect.stringMatching(/^a3 accepted 1\.p0 = x at some time before .* a3 had it on disk by then\.$/),
     );
   });
 

@@ -38,7 +38,7 @@ test('a command that a second leader adopted is traced back to its client', () =
     '  r0 did not accept it.',
     '',
     'Where the value comes from, ballot by ballot',
-    '  Ballot 2.r1: r1 proposed put a 2 at T because r1 reported 1.r0 = put a 2 (promises from r1 and r2).',
+    '  Ballot 2.r1: r1 proposed put a 2 at T because r1 reported 1.r0 = put a 2. The promises came from r1 and r2.',
     '  Ballot 1.r0 (earlier): r0 proposed put a 2 at T with promises from r0 and r1, ' +
       'which reported no value, so it could propose any value.',
     '  c3 invoked put a 2 at T.',

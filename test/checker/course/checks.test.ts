@@ -191,7 +191,7 @@ describe('with one acceptor of three', () => {
   test('a learner that learned any value is reported', () => {
     const checks = judge({ learn1: '', learn2: lines('7', '5') }, one);
     expect(failed(checks)['nothing-learned']).toEqual([
-      'learn2, line 1: "7" was learned with only 1 of 3 acceptors running; the file has 1 more value',
+      'learn2, line 1: "7" was learned without a quorum (only 1 of 3 acceptors running); the file has 1 more value',
     ]);
     expect(hasPassed(checks)).toBe(false);
   });

@@ -77,7 +77,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [last, refusal],
     ],
     [],
-    /^all nodes refuse requests, although all faults have ended; 1 of/,
+    /^all nodes now refuse requests, although all faults have ended; 1 of/,
   ],
 ])('the expectation fails if %s', (_name, exchanges, events, text) => {
   expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });

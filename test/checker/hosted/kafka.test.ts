@@ -63,7 +63,7 @@ test('counts how often clients found a lower committed offset than before', () =
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
   expect(judge.verdict().limits).toEqual([
-    'the position up to which clients have processed a log (the committed offset) moved back 1 time, ' +
+    "the clients' saved reading position (the committed offset) moved back 1 time, " +
       'so clients may read some messages twice',
   ]);
 });
@@ -72,7 +72,8 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: two messages got the same position (offset 5) in the log of key k: n1 has 1 there, but n2 has 2',
+      'unique-offsets: two messages got the same position (offset 5) in the log named k: ' +
+        'n1 has message 1 there, but n2 has message 2',
     ],
     [
       [
@@ -84,13 +85,13 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: message 3 is lost: n1 had acknowledged it at position (offset) 6 in the log of key k, ' +
-        'but when a client read that log, n2 skipped ahead to position 7',
+      'nothing-skipped: message 3 is lost. It was acknowledged by n1 at position (offset) 6 in the log named k. ' +
+        'When a client read that log, n2 left it out and went on at position 7',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: message 3 is lost: n1 had acknowledged it at position (offset) 6 in the log of key k, ' +
-        'but when a client read that log, n2 skipped ahead to position 7',
+      'nothing-skipped: message 3 is lost. It was acknowledged by n1 at position (offset) 6 in the log named k. ' +
+        'When a client read that log, n2 left it out and went on at position 7',
     ],
     [
       [
@@ -101,25 +102,25 @@ describe('wrong answers', () => {
           [5, 1],
         ]),
       ],
-      'growing-offsets: n1 returned the log of key k out of order: first position (offset) 7, and then position 5',
+      'growing-offsets: n1 returned the log named k out of order: position (offset) 7 came before position 5',
     ],
     [
       [send(1, 5), poll(6, [[5, 1]])],
-      'growing-offsets: n2 was asked for the log of key k from position (offset) 6 on, but returned position 5',
+      'growing-offsets: n2 was asked to read the log named k starting at position (offset) 6, but returned position 5',
     ],
     [
       [poll(0, [[5, 1]])],
-      'nothing-invented: n1 returned message 1 from position (offset) 5 in the log of key k, ' +
+      'nothing-invented: n1 returned message 1 from position (offset) 5 in the log named k, ' +
         'but no client had sent that message in this run',
     ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that clients have processed the log of key k up to position 6 ' +
+      'committed-offsets: n1 says that clients have reported reading the log named k up to position 6 ' +
         '(the committed offset), but no client had reported more than 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that clients have processed the log of key k up to position 1 ' +
+      'committed-offsets: n1 says that clients have reported reading the log named k up to position 1 ' +
         '(the committed offset), but no client had reported any position',
     ],
     [

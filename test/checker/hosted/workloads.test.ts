@@ -114,7 +114,7 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: n1 did not answer when a client read its data at the end of the run: the program does not run',
+      "nothing-lost: n1 did not answer a client's read at the end of the run: the program does not run",
     ],
     [
       'g-counter',
@@ -144,7 +144,7 @@ describe('wrong answers', () => {
         [{ type: 'write', key: 1, value: 5 }, ok('write')],
         [{ type: 'read', key: 1 }, ok('read', { value: 4 })],
       ],
-      'linearizability: c2 read 4 from key 1, which nobody had written in this run',
+      'linearizability: c2 read 4 from key 1, but nobody had written that value in this run',
     ],
     [
       'consensus',
@@ -212,9 +212,7 @@ test('the verdict is unknown if a node does not answer its final read', () => {
     ],
   ]);
   expect(state).toBe('unknown');
-  expect(unknown[0]).toMatch(
-    /n\d did not answer when a client read its data at the end of the run: "?no answer within 5 s/,
-  );
+  expect(unknown[0]).toMatch(/n\d did not answer a client's read at the end of the run: "?no answer within 5 s/);
 });
 
 test('the verdict is unknown if the run has no final reads', () => {

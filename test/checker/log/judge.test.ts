@@ -286,8 +286,7 @@ const cases: readonly Case[] = [
     rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
-      'r2 restarts as if it had a snapshot of the slots below 9, ' +
-      'but its last snapshot covered only the slots below 0',
+      'r2 restarts and claims a snapshot of the slots below 9. ' + 'Its last snapshot covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
@@ -298,7 +297,7 @@ const cases: readonly Case[] = [
     rule: 'a node accepts in a slot before its membership begins',
     levels: both,
     settings: { joiners: [r4] },
-    text: ' for slot 0 in ballot 1.r0, but it is not among the members that may vote on this slot',
+    text: ' for slot 0 in ballot 1.r0, but r4 is not among the members that may vote on this slot',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       script.boots(r4);
@@ -371,8 +370,8 @@ const cases: readonly Case[] = [
     rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
-      'in its promise for ballot 2.r1, r1 reports no votes for the slots below 1, as if a snapshot had replaced ' +
-      'them, but it has no such snapshot',
+      'r1 claims to have a snapshot of the slots below 1, but has no such snapshot. ' +
+      'Its promise for ballot 2.r1 leaves out the votes for those slots',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -438,7 +437,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
-    text: 'slot 1 contains "put a 7" under a request number that its client had already used for "put a 1"',
+    text: 'slot 1 contains "put a 7", but the client had already used that request number for "put a 1"',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

@@ -91,7 +91,7 @@ describe('operations of two clients are no violation', () => {
   test.each(inTurn(bob, [21, 30]))('if their clock may have been changed; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
-    expect(doubts[0]).toMatch(/; this may be a false alarm, .* the system clock, which may have been changed$/);
+    expect(doubts[0]).toMatch(/\. This is a false alarm if the system clock, .* was changed during the run$/);
   });
 
   test.each(inTurn(bob, [21, 30]))('if they have different clocks; the verdict is unknown: %#', (...told) => {
