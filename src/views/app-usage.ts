@@ -10,7 +10,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
     { syntax: 'get KEY', description: 'reads the value of KEY' },
     { syntax: 'delete KEY', description: 'removes KEY' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; OLD may be (none)' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; (none) means no value' },
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
@@ -21,14 +21,14 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'open ACCOUNT', description: 'opens an empty account' },
     { syntax: 'balance ACCOUNT', description: 'shows how much money the account has' },
     { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from the bank's own account, "vault"` },
-    { syntax: 'withdraw ACCOUNT AMOUNT', description: 'takes money out of ACCOUNT and moves it to "vault"' },
+    { syntax: 'withdraw ACCOUNT AMOUNT', description: `moves money to the bank's own account, "vault"` },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
-    { syntax: 'total', description: 'sums all accounts and "vault", so it never changes' },
+    { syntax: 'total', description: "sums all accounts, the bank's too; the sum is constant" },
   ],
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; OLD may be (none)' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; (none) means no value' },
   ],
   custom: [],
 };

@@ -68,7 +68,7 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'learners may print only proposed values; none so far'
+        ? 'learners may print only proposed values; none printed yet'
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }

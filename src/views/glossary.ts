@@ -88,9 +88,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      "A proposer's request in phase 2 to accept (vote for) a value; an acceptor grants it unless it has promised a " +
-      'higher ballot. If the promises reported votes, the value must be that of the vote with the highest ballot; ' +
-      'otherwise it may be any value.',
+      'In phase 2, a proposer asks the acceptors to accept (vote for) a value. An acceptor does so unless it has ' +
+      'promised a higher ballot. The proposer must take the value from the highest-ballot vote in its promises. ' +
+      'If they contain no vote, any value will do.',
     screenLocation: 'node table, column accepted',
   },
   {
@@ -144,8 +144,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Most clusters count through ' +
-      'all roles, so the first acceptor may be a3, but an atomic broadcast numbers each role separately.',
+      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Usually all nodes share one ' +
+      'numbering, so a3 may be the first acceptor. An atomic broadcast numbers each role separately.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',

@@ -63,7 +63,7 @@ function blockedReasonWords(
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
   const what =
-    leaving.length === 0 ? 'delays its answer to the members command' : `keeps ${leaving.map(label).join(', ')}`;
+    leaving.length === 0 ? 'delays confirming the membership change' : `keeps ${leaving.map(label).join(', ')}`;
   return `${what} until ${names} ${nodes.length === 1 ? 'has' : 'have'} the log`;
 }
 
@@ -98,8 +98,8 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'token-resend': 'got no answer from the next node in the ring and sends the election message again',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'has won the election, and announces the roles again to the nodes that have not answered',
-  'start-query': 'has not been told yet that Paxos may start, and asks about it',
+  'announce-resend': 'was elected leader, and again tells the nodes that have not answered which Paxos role each has',
+  'start-query': 'asks whether the leader election is over, since Paxos starts only after it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',
@@ -110,7 +110,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'commander-resend': 'is still missing votes and sends its accept again',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'stops waiting for the other replicas to say whether they still have a leader',
+  'pre-vote-timeout': 'asked the other replicas whether they have a leader, and now stops waiting for answers',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join',
@@ -161,7 +161,7 @@ export function logEffectWords(
       return `campaigns at ${ballotText(effect.ballot)} from slot ${effect.from}`;
     case 'adopted': {
       const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
-      const leads = `leads at ${ballotText(effect.ballot)} from slot ${effect.from} on`;
+      const leads = `leads with ballot ${ballotText(effect.ballot)} from slot ${effect.from} on`;
       return `${leads}, since ${promises} promised this ballot`;
     }
     case 'leader-changed':
@@ -185,7 +185,7 @@ export function logEffectWords(
     case 'respond':
       return `gets ${effect.result.startsWith('not done: ') ? plainResult(effect.result) : resultWords(effect.result)}`;
     case 'read-served':
-      return `answers a read with the data from before slot ${effect.index}`;
+      return `answers a read, using the state after executing the slots below ${effect.index}`;
     default:
       return unreachable(effect);
   }

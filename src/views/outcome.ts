@@ -101,7 +101,7 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The header has room only for this short warning. The page of an acceptor explains the danger.
   const noSpare =
-    cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'no disks: acceptor restart is unsafe';
+    cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart diskless acceptors';
   return [
     ...slotOutcome(run),
     { text: `learned ${learned}`, tone: 'accent' },

@@ -17,7 +17,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
 const membershipProblems: readonly Rewording[] = [
   [
     /^node (\d+) has not asked to join; start it, then ask again$/,
-    'the leader has no request to join from node $1; start that node, then repeat this command',
+    'node $1 has not asked the leader to let it join; start that node, then repeat this command',
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
@@ -25,17 +25,17 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
-    'quorums of $1 in phase 1 and $2 in phase 2 need more members than the $3 that the cluster would have',
+    'the cluster would have only $3 members, too few for the quorum sizes $1 (phase 1) and $2 (phase 2)',
   ],
   [
     /^quorums (\d+)\+(\d+) need not meet among (\d+) members$/,
-    'among $3 members, quorums of $1 in phase 1 and $2 in phase 2 might not overlap; ' +
+    'among $3 members, quorums of size $1 (phase 1) and size $2 (phase 2) might not overlap; ' +
       'the two sizes must add up to more than $3',
   ],
   [
     /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
     'expected "members" and then one or more of "add NODE", "remove NODE" and "quorums 2+2" ' +
-      '(the quorum sizes of phase 1 and phase 2)',
+      '(the quorum size for phase 1, then for phase 2)',
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
@@ -65,6 +65,7 @@ const appResults: readonly Rewording[] = [
     'no: an amount must be a positive whole number with at most ten digits',
   ],
   [/^no: a value has at most (\d+) characters$/, 'no: a value may have at most $1 characters'],
+  [/^no: an account's name has at most (\d+) characters$/, 'no: the account name is longer than $1 characters'],
   [/^no: it has no value$/, 'no: this key does not exist'],
 ];
 
@@ -113,23 +114,24 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^asked to vote, but this node has lost the disk with its promises$/,
-    'it has lost the disk with its promises, so it must not promise or vote',
+    'this acceptor has lost the disk with its promises, so it must not promise or vote',
   ],
   [
     /^acceptor (\d+) does not vote, as the configuration lists a different disk$/,
-    'the cluster knows this acceptor (id $1) by another disk, so it may have forgotten promises and must not vote',
+    'this acceptor (id $1) no longer has its original disk, so it may have forgotten promises and must not vote',
   ],
   [
     /^a prepare without a configuration: its proposer runs an earlier version$/,
-    'this prepare message does not list the acceptors, so its sender runs an older version of paxos-tui',
+    'this prepare message does not list the acceptors; its sender must be running an older version of paxos-tui',
   ],
   [
     /^a (role assignment|START) whose lists are not those of this configuration$/,
-    'this $1 message names other proposers, acceptors or learners than this node was started with',
+    'this $1 message says who the proposers, acceptors and learners are, ' +
+      'but this node was started with other lists',
   ],
   [
     /^this cluster hosts no programs$/,
-    'the message is meant for a program run by paxos-tui host, but this cluster runs single-decree Paxos',
+    'this cluster runs single-decree Paxos, and the message belongs to a user program (see paxos-tui host)',
   ],
   [
     /^(\S+): this cluster has no log$/,
@@ -143,15 +145,24 @@ const ignoredReasons: readonly Rewording[] = [
     /^the snapshot of the slots below (\d+) does not match its digest$/,
     'the snapshot of the slots below $1 arrived damaged (its checksum is wrong)',
   ],
+  [
+    /^a snapshot that cannot be read: a snapshot has not the four fields .*$/,
+    'the received snapshot cannot be read: it should have four parts (slot, history, members and executed state)',
+  ],
+  [
+    /^a snapshot that cannot be read: a saved state has not the three fields .*$/,
+    'the received snapshot cannot be read: its state should have three parts (app, sessions and ended sessions)',
+  ],
   [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'cannot join the cluster through replica $1, which is not a member itself; ' +
-      'start a replica that is a member, or stop all replicas to begin a new log',
+    'this replica cannot join the cluster, since it asked replica $1, which is not a member; ' +
+      'start one of the members, or stop all replicas to begin a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
-    `its log of the slots below $2 differs from the logs of other replicas ($1), ${stopped}`,
+    'this replica stops, since its log of the slots below $2 differs from that of other replicas (node ids $1); ' +
+      'its disk must not be used again',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [

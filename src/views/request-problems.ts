@@ -94,7 +94,8 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
  */
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
-  if (nth < 1) return `expected 1 or more (1 crashes at the next such message), found ${nth}`;
+  if (nth < 1)
+    return `expected a count of 1 or more (1 means: crash at the next message of the given type), found ${nth}`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
@@ -154,7 +155,7 @@ export function problemOfLoad(configuration: ClusterLayout, { client, workload }
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
   if (workload?.type === 'load' && workload.outstanding < 1)
-    return 'to generate load, a client must be allowed at least one pending operation';
+    return 'to generate load, a client must send at least one operation at a time';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 

@@ -176,7 +176,7 @@ export function runCostLines(
   return [
     row('', ['median', '95 %', '99 %', 'longest']),
     row('until the answer', times(answers)),
-    ...(shownByAll === null ? [] : [row('until all nodes show a value', times(shownByAll))]),
+    ...(shownByAll === null ? [] : [row('until all nodes see a write', times(shownByAll))]),
     ...(missingCount === 0
       ? []
       : [`  not counted: ${formatQuantity(missingCount, 'value')} that never reached all nodes`]),

@@ -37,7 +37,7 @@ export const formatCount = (count: number, noun: string): string =>
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
   const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
-  return `delays a command (${operation}) until ${until}; without that, the change would leave no working quorum`;
+  return `delays the command "${operation}" until ${until}; making this change now would leave no working quorum`;
 }
 
 /**
@@ -46,13 +46,14 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
-  const advice = leaving.length === 0 ? '' : `; keep ${formatList(leaving)} running until then`;
+  const advice =
+    leaving.length === 0 ? '' : `; until then, do not stop ${formatList(leaving)}, which the change removes`;
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
-/** Returns "a quorum is 2 of them", or "a quorum is 4 of them in phase 1 and 2 in phase 2". */
+/** Returns "a quorum is 2 of them", or "a quorum is 4 of them in phase 1, but 2 of them in phase 2". */
 export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
-  `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1 and ${phase2} in phase 2`}`;
+  `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1, but ${phase2} of them in phase 2`}`;
 
 /** Returns a text such as "restarts (start number 2)". */
 export const restartText = (incarnation: number): string => `restarts (start number ${incarnation})`;

@@ -45,8 +45,8 @@ describe('membership and leadership', () => {
   test('a delayed membership change is printed with the replicas that do not answer', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
-      'delays a command (members add 3:0123… remove 1) until enough of replica 2 and replica 3 answer; ' +
-        'without that, the change would leave no working quorum',
+      'delays the command "members add 3:0123… remove 1" until enough of replica 2 and replica 3 answer; ' +
+        'making this change now would leave no working quorum',
     ]);
   });
 

@@ -40,7 +40,7 @@ export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   ],
   [
     { type: 'plan-crash', node: at(1), crash: { ...crash, nth: 0 } },
-    'expected 1 or more (1 crashes at the next such message), found 0',
+    'expected a count of 1 or more (1 means: crash at the next message of the given type), found 0',
   ],
   [{ type: 'disk-lies', node: at(8), lies: true }, 'there is no node 8 in this cluster'],
   [{ type: 'disk-lies', node: at(1), lies: false }, 'a1 has an honest disk already'],

@@ -132,7 +132,8 @@ describe('an invalid fault command has an error message', () => {
     ['partition p0 a3 | a3 p1', 'a3 is in two groups; it can be in only one.'],
     [
       'crash a3',
-      'Crash at which point? Choose from before-persist, torn (during the disk write), after-persist, before-send.',
+      'Crash at which point? Choose from ' +
+        'before-persist, torn, after-persist (before, during, after the disk write) or before-send.',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],

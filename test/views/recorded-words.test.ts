@@ -16,7 +16,7 @@ test.each([
 
 test('quorum sizes are shown with their phases', () => {
   expect(plainResult('not done: quorums 1+2 need not meet among 3 members')).toBe(
-    'not done: among 3 members, quorums of 1 in phase 1 and 2 in phase 2 might not overlap; ' +
+    'not done: among 3 members, quorums of size 1 (phase 1) and size 2 (phase 2) might not overlap; ' +
       'the two sizes must add up to more than 3',
   );
 });

@@ -37,10 +37,10 @@ import {
 } from './learned-output.js';
 import { errorReason } from '../../schema/system-reason.js';
 import type { Readable } from 'node:stream';
-import type { NodeId } from '../../paxos/ballot.js';
+import type { Ballot, NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
 import { printable } from '../../views/printable.js';
-import { datagramRefusalWords } from '../../views/message-words.js';
+import { datagramRefusalWords, ignoredReasonWords } from '../../views/message-words.js';
 
 // Reads the values of a course client from standard input. Reading pauses while too many values are undecided.
 
@@ -243,6 +243,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
     warn(told.size < warningsMax ? sentence : `${sentence}; further warnings are not logged`);
   };
   const label = (node: NodeId): string => labelOf(configuration, node);
+  const ballotText = ({ round, node }: Ballot): string => `${round}.${label(node)}`;
   return {
     logRecord(record) {
       if (record.kind === 'refused') {
@@ -253,7 +254,10 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
       const text = unanswered(record);
       if (text !== null) once(`${text}; check that enough of them are running, with the same version of paxos-tui`);
       for (const effect of record.effects) {
-        if (effect.type === 'ignored') once(printable(`ignores a message of ${label(effect.from)}: ${effect.reason}`));
+        if (effect.type !== 'ignored') continue;
+        once(
+          printable(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`),
+        );
       }
     },
     flush: () => {},

@@ -127,10 +127,13 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
-      `promises reported values for ${proposalsToAdopt.size} slots, and it has not proposed them again yet`,
+      `it must still propose the values that it found in the promises for ${proposalsToAdopt.size} slots`,
     ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
-    [queue.characterCount !== 0, `its queue of values to propose is not empty (${queue.characterCount} characters)`],
+    [
+      queue.characterCount !== 0,
+      `values are still waiting to be proposed (their text is ${queue.characterCount} characters long)`,
+    ],
     [
       queue.texts.length > queue.textsHead,
       `${queue.texts.length - queue.textsHead} messages with values from clients are still in its queue`,
@@ -152,7 +155,7 @@ export function pendingWorkOfAcceptor({
     [
       persistedDecidedBelow !== decidedBelow,
       `it knows that the slots below ${decidedBelow} are decided, ` +
-        `but has written this to its disk only for the slots below ${persistedDecidedBelow}`,
+        `but its disk says so only for those below ${persistedDecidedBelow}`,
     ],
   ]);
 }
@@ -162,7 +165,8 @@ export function pendingWorkOfLearner({ appliedBelow, decidedElsewhereBelow, slot
   return trueSentences([
     [
       appliedBelow < decidedElsewhereBelow,
-      `the slots below ${decidedElsewhereBelow} are decided, but it printed only those below ${appliedBelow}`,
+      `the slots below ${decidedElsewhereBelow} are decided, ` +
+        `but it has printed only the values of the slots below ${appliedBelow}`,
     ],
     [early > 0, `${early} decided slots are waiting for an earlier, missing slot`],
   ]);

@@ -134,7 +134,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
     [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],
     [
       leadership.preVote?.isAwaitingReplies === true,
-      'it has asked the other replicas whether they still have a leader, and is waiting for their replies',
+      'it is still waiting to hear whether the other replicas have a leader',
     ],
     ...(leader === null
       ? []
@@ -145,7 +145,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
           [
             leader.queue.characterCount !== 0,
-            `its queue of commands to propose is not empty (${leader.queue.characterCount} characters)`,
+            `commands are still waiting to be proposed (their text is ${leader.queue.characterCount} characters long)`,
           ],
           [
             leader.queue.commandTexts.length > 0,

@@ -21,9 +21,10 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N (acceptors), ' +
-  'storage=memory|disk, crash=NODE:POINT:MESSAGE-TYPE:COUNT, quirk=NAME or late=NODES; ' +
-  'for a log, give replicas=N; for an atomic broadcast, add "broadcast"';
+  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N or storage=memory|disk. ' +
+  'You can also start a node later (late=a3), run a broken version (quirk=forgets-promise), ' +
+  'or crash a node (crash=a2:before-send:promise:1 crashes a2 before it sends its first promise). ' +
+  'For a replicated log, write "cluster replicas=3". For an atomic broadcast, write "cluster broadcast"';
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
@@ -160,12 +161,12 @@ export function layoutWithSeparateRoles({
 function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): ParseResult<ClusterLayout> {
   const odd = names.find((name) => !nodeNamePattern.test(name));
   if (odd !== undefined) {
-    return { ok: false, reason: `expected names of up to 12 letters in friends=, found "${odd}"` };
+    return { ok: false, reason: `expected names of up to 12 letters after "friends=", found "${odd}"` };
   }
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
   if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in friends=` };
   if (names.length > namedNodesMax) {
-    return { ok: false, reason: `expected at most ${namedNodesMax} friends, found ${names.length}` };
+    return { ok: false, reason: `expected at most ${namedNodesMax} names after "friends=", found ${names.length}` };
   }
   for (const seat of roleNames) {
     const count = counts[seat] ?? 0;
@@ -229,8 +230,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  'expected replicas=N, joiners=N, clients=N, window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, quorums=N+N (sizes for phase 1 and phase 2) or skip-slot=SLOT`;
+  'expected replicas=N, joiners=N or clients=N. The log also has the settings window=N, batch=N, snapshot-every=N, ' +
+  `app=${appNames.join('|')}, skip-slot=SLOT and quorums=N+N (the sizes for phase 1 and phase 2)`;
 
 type LogClusterOptions = {
   replicas: number;
@@ -296,9 +297,9 @@ const isLogOptionName = (name: string): name is keyof LogClusterOptions => Objec
 const isBroadcastCluster = (words: readonly string[]): boolean => words.includes('broadcast');
 
 const broadcastClusterUsage =
-  `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}), ` +
-  'acceptors-max=N (at least the number of acceptors), window=N (slots in progress at once) ' +
-  'or batch=N (values in one slot)';
+  `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}). ` +
+  'You can also limit the slots in progress (window=N), the values per slot (batch=N), ' +
+  'and how many acceptors may exist (acceptors-max=N, no less than acceptors=N)';
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };

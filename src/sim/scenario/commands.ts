@@ -88,7 +88,7 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     election: 'the command "election" does not exist in an atomic broadcast; use "lead NODE"',
     propose: 'the command "propose" does not exist in an atomic broadcast; use "submit CLIENT value=VALUE"',
     submit: null,
-    open: 'the command "open-decree" does not exist in an atomic broadcast, which opens its slots by itself',
+    open: 'the command "open-decree" does not exist in an atomic broadcast, which moves on to the next slot by itself',
     applied: 'this cluster keeps no log',
   },
 };
@@ -415,7 +415,7 @@ function startCommand(
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
       return requestRejected(
         `${name} cannot run twice, since both processes would need the same port; ` +
-          'only a proposer of an atomic broadcast can',
+          'this command works only for the proposers of an atomic broadcast',
       );
     }
     const twin = startSecondProcess(nodes, node);
@@ -448,7 +448,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));
   }
-  const held = latest.size === 0 ? 'nothing' : [...latest.values()].join(', ');
+  const held = latest.size === 0 ? 'no data on disk' : [...latest.values()].join(', ');
   const life = isDown(nodes, node) ? ' (down)' : '';
   return (
     `${cluster.label(node)}${life} holds ` +

@@ -60,7 +60,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => 'the command "found", which forms a new cluster, exists only in an atomic broadcast',
+      bootstrap: () => 'only an atomic broadcast has the command for founding a new cluster ("found")',
       campaign,
       becomeLeader,
     }),
@@ -127,8 +127,8 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1: it first asks the members for support, ` +
-        'and fewer than a quorum agreed that a new leader is needed';
+    : `${cluster.label(candidate)} could not start phase 1: it first asked the members ` +
+        'whether a new leader is needed, and fewer than a quorum said yes';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
@@ -202,7 +202,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not reach a quorum of acceptors to agree on the cluster's members`;
+    : `${cluster.label(candidate)} could not form the cluster: fewer than a quorum of acceptors confirmed its members`;
 }
 
 /**

@@ -131,7 +131,7 @@ export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: 
   const message = parse(withCurrentMessageName(words.join(' '), cluster.protocol), cluster.nodesByName);
   if (message === null) {
     const forms = syntaxes.map((form) => `"${form}"`).join(', ');
-    const hint = cluster.protocol === 'broadcast' ? `; ${configurationSyntaxHint}` : '';
+    const hint = cluster.protocol === 'broadcast' ? `. ${configurationSyntaxHint}` : '';
     return requestRejected(`"${words.join(' ')}" is not a valid message; expected one of: ${forms}${hint}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);

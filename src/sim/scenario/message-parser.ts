@@ -148,7 +148,9 @@ export const broadcastMessageSyntaxes: readonly string[] = [
 ];
 
 export const configurationSyntaxHint =
-  'CONFIGURATION is a numbered list of the acceptors, such as "configuration 0 of a1 a2 a3"';
+  'Write BALLOT as in "1.p1". ' +
+  'Write CONFIGURATION as in "configuration 0 of a1 a2 a3": its number, then its acceptors. ' +
+  '"decided to N" means that the slots below N are decided. "in force" means that the configuration is in use';
 
 type NodesByName = ReadonlyMap<string, NodeId>;
 

@@ -74,6 +74,46 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/(still waits for the answer to )"(.*)"(, although there were no faults)/, '$1$2$3'],
   [/" for "(.*)"(\. The replica had applied everything|, but that was never the correct result)/, '" for $1 $2'],
   [/(is impossible if the operations on key )"(.*)"( run one at a time)/, '$1$2$3'],
+  [/the leader has no request to join from node (\d+)/, 'node $1 has not asked the leader to let it join'],
+  [
+    /quorums of (\d+) in phase 1 and (\d+) in phase 2 need more members than the (\d+) that the cluster would have/,
+    'the cluster would have only $3 members, too few for the quorum sizes $1 (phase 1) and $2 (phase 2)',
+  ],
+  [
+    /quorums of (\d+) in phase 1 and (\d+) in phase 2 might not overlap/,
+    'quorums of size $1 (phase 1) and size $2 (phase 2) might not overlap',
+  ],
+  ['(the quorum sizes of phase 1 and phase 2)', '(the quorum size for phase 1, then for phase 2)'],
+  [
+    'it has lost the disk with its promises, so it must',
+    'this acceptor has lost the disk with its promises, so it must',
+  ],
+  [
+    'does not list the acceptors, so its sender runs an older version of paxos-tui',
+    'does not list the acceptors; its sender must be running an older version of paxos-tui',
+  ],
+  [
+    'names other proposers, acceptors or learners than this node was started with',
+    'says who the proposers, acceptors and learners are, but this node was started with other lists',
+  ],
+  [
+    'the message is meant for a program run by paxos-tui host, but this cluster runs single-decree Paxos',
+    'this cluster runs single-decree Paxos, and the message belongs to a user program (see paxos-tui host)',
+  ],
+  [
+    /the snapshot that it received cannot be read \((a (?:snapshot|saved state) has not the .*)\)$/,
+    'a snapshot that cannot be read: $1',
+  ],
+  [' holds nothing', ' holds no data on disk'],
+  ['leads at ', 'leads with ballot '],
+  ['delays its answer to the members command', 'delays confirming the membership change'],
+  [
+    'answers a read with the data from before slot ',
+    'answers a read, using the state after executing the slots below ',
+  ],
+  [/delays a command \((.+)\) until /, 'delays the command "$1" until '],
+  [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
+  [' are up, but the cluster cannot form', ' are running, but the cluster cannot form'],
 ];
 
 /** Returns the same text for two lines that mean the same. `command` is the command that they answer. */

@@ -148,7 +148,8 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
   const late = nodesStartedLater(cluster.preset);
   if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {
     return commandSucceeded([
-      `${ids.map(cluster.label).join(' ')} are up, but the cluster cannot form until all its members have started`,
+      `${ids.map(cluster.label).join(', ')} are running, ` +
+        'but the cluster cannot form until all its members have started',
     ]);
   }
   bootstrapCluster(cluster.world);

@@ -158,7 +158,7 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
   const { ballotText, valueText } = diagramNames;
   const [who, where] = [voterNames(voters, diagramNames), ballotText(proposal.ballot)];
   if (count > 1) return `${slotWords(decree, count)} are CHOSEN: ${who} accepted them in ballot ${where}`;
-  return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted ${valueText(proposal.value)} in ballot ${where}`;
+  return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted "${valueText(proposal.value)}" in ballot ${where}`;
 }
 
 /**

@@ -151,7 +151,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} votes even though ${self}'s disk was lost, along with all earlier promises.`];
+    return [`${self} votes, despite having lost the disk with all earlier promises.`];
   }
   switch (message.type) {
     case 'request':

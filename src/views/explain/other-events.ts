@@ -44,7 +44,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} no longer proposes: after losing the disk, ${self} might reuse an old ballot.`];
+    return [`${self} has lost the disk, and no longer proposes. Otherwise ${self} might reuse an old ballot.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
@@ -63,7 +63,7 @@ function explainNewBallot(step: StepToExplain): string[] {
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
   const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare to`;
-  return [`${asking} ${nodeNames(step, asked)} (phase 1). It asks for a promise, and carries no value.`];
+  return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise, and has no value.`];
 }
 
 export function explainTimer(step: StepToExplain, timer: Timer): string[] {
@@ -156,12 +156,12 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${self} is asked what was decided, but does not know. So ${who} gets only ${self}'s last vote, ` +
+      `${who} asks what was decided, but ${self} does not know. So the answer is only ${self}'s last vote, ` +
         'which is not a decision.',
       ...inquiry,
     ];
   }
-  return [`${self} does not know the decision either, and does not answer ${who}.`, ...inquiry];
+  return [`${who} asks what was decided. ${self} does not know, and does not answer.`, ...inquiry];
 }
 
 /** Explains what the disk still contains after a restart, and what is lost. */
@@ -173,7 +173,7 @@ export function explainRestart(step: StepToExplain): string[] {
   if (!input.canVote) {
     return [
       `${self} restarts with an empty disk, and might now break an earlier promise or reuse an old ballot. ` +
-        `So ${self} may no longer vote or propose.`,
+        `So ${self} must not vote or propose any more.`,
     ];
   }
   const { decree } = step.statusBefore;
@@ -198,7 +198,7 @@ function explainUsedRound({ record: { input, node }, ballotText }: StepToExplain
   const used = input.type === 'boot' ? input.recovered.findLast(({ type }) => type === 'round') : undefined;
   if (used?.type !== 'round') return [];
   const ballot = ballotText({ round: used.round, node });
-  return [`The disk also holds ${self}'s last ballot, ${ballot}. The next will be higher, so none is used twice.`];
+  return [`${self}'s last ballot, ${ballot}, is on disk. The next will be higher, so none is used twice.`];
 }
 
 function durableStateTexts(

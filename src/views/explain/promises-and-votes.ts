@@ -92,7 +92,10 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `None of them reports a value, so ${free}.`];
     const truth = `${chosenValuesText(statusBefore)} already chosen, but these promises do not show it`;
-    return [quorum, `None of them reports a value, so ${self} feels free to propose ${own ?? 'a value'}. ${truth}.`];
+    return [
+      quorum,
+      `None of them reports a value, so ${self} thinks it is safe to propose ${own ?? 'a value'}. ${truth}.`,
+    ];
   }
   const { proposal, reporter } = highest;
   const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters: ' : '';
@@ -194,7 +197,7 @@ function explainPreemption(step: StepToExplain, { ballot }: BallotProgress): str
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
   const next = 'tries a higher ballot when the back-off timer fires';
-  return `${self} gives up ${name}, and ${next}. Any votes already cast in ${name} can still add up to a quorum.`;
+  return `${self} gives up ${name}, and ${next}. Giving up cancels no votes: ${name} may still get a quorum.`;
 }
 
 // Explains what a prepare and an accept mean to an acceptor.
@@ -259,8 +262,8 @@ export function explainAccept(
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} picks a value from the votes that the promises report. If ${self} voted in a lower ballot now, ` +
-        `${rival} would miss that vote.`,
+      `${rival} relies on that promise to pick a value. A vote cast now would be missing from the promise, ` +
+        `so ${rival} would overlook it.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -269,8 +272,8 @@ export function explainAccept(
   const despite = isBelow ? `, although ${self} has promised ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
     return [
-      `${self} claims to accept ${proposal.value} in ballot ${ballot}${despite}.`,
-      `${self} sends this vote without storing it.`,
+      `${self} sends a vote for ${proposal.value} in ballot ${ballot}${despite}.`,
+      `${self} does not store this vote.`,
     ];
   if (!isVote) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write this to disk`;
@@ -291,7 +294,7 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : ' without having promised it. That is allowed: the vote also counts as a promise';
+    : ' without having promised that ballot. That is allowed: the vote also counts as a promise';
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 

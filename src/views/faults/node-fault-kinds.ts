@@ -339,7 +339,7 @@ function parsePlannedCrash(
   if (!node.ok) return node;
   const where = crashPointByWord[point];
   if (where === undefined) {
-    const all = crashPointWords.map((word) => (word === 'torn' ? 'torn (during the disk write)' : word)).join(', ');
+    const all = 'before-persist, torn, after-persist (before, during, after the disk write) or before-send';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

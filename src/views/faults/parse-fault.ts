@@ -36,14 +36,16 @@ export const faultUsage: readonly string[] = [
   'duplicate 20% [FROM -> TO] [of TYPE]',
   'reorder 30% [FROM -> TO] [of TYPE]',
   'cut FROM -> TO | cut NODE (all its links)',
-  'partition NODE NODE | NODE NODE (type | between groups)',
+  'partition NODE NODE | NODE NODE (a | separates groups)',
   'hold [TYPE] [FROM -> TO]',
   ...nodeFaultUsage,
 ];
 
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? 'chance per message that a burst starts (5%), ends (25%), loses the message (100%)' : '';
+  usage.startsWith('burst ')
+    ? 'a burst loses 100% of messages; each message may start one (5%) or end it (leave 25%)'
+    : '';
 
 /** Defaults for a burst. On average, a burst loses four messages in a row. */
 const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
@@ -138,7 +140,7 @@ function parseLoss(words: readonly string[], names: NamedNodes): ParseResult<Fau
 function parseBurst(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   const [first = '', ...rest] = words;
   const enterRatio = parseRatio(first);
-  if (enterRatio === null) return requestRejected(ratioExpectedText('The chance that a burst begins'));
+  if (enterRatio === null) return requestRejected(ratioExpectedText('The chance that a burst of losses begins'));
   let burst = { enterRatio, ...burstLossDefaults };
   while (rest[0] === 'leave' || rest[0] === 'lose') {
     const [word, amount = ''] = rest.splice(0, 2);

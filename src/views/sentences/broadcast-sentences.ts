@@ -47,7 +47,7 @@ function inputSentence(
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
-  if (role === 'c') return info(`${starts} as a new client, so any value that it submits again counts as a new one`);
+  if (role === 'c') return info(`${starts} as a new client, so a value that it submits again is not seen as a repeat`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
@@ -75,7 +75,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `knows this run's acceptors (${names}) and which disk each uses; a quorum is ${quorums.phase2}`;
+      const text =
+        `knows this run's acceptors (${names}) and their disk ids, which reveal a lost disk; ` +
+        `a quorum is ${quorums.phase2}`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

@@ -104,8 +104,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
   const last = new Map<string, string>();
   for (const record of recovered) {
     if (!isSingleDecreeRecord(record)) last.set(record.type, logRecordWords(record, ballotText));
-    else if (record.type === 'round')
-      last.set(record.type, `the round of its last ballot (${record.round}; the next will be higher)`);
+    else if (record.type === 'round') last.set(record.type, `round ${record.round} as the last one that it used`);
     else if (record.type === 'promised') last.set(record.type, `its promise for ballot ${ballotText(record.ballot)}`);
     else {
       const what = record.type === 'accepted' ? 'its vote for' : 'the decision';
@@ -127,15 +126,13 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       return sendSentence(effect, record, context);
     case 'elected':
       return info(
-        `wins election ${effect.election}: ${tokenWords(record.node, label)} has gone round the ring of nodes`,
+        `wins election ${effect.election}: its nomination as leader was passed from node to node and has come back`,
       );
     case 'started':
       // Only the sentence of the leader is at level info, since all other nodes receive the same message.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(
-        `skips ${label(effect.node)} in the ring of nodes, since that node does not answer in the election`,
-      );
+      return warning(`gets no answer from ${label(effect.node)} during the leader election, and skips that node`);
     case 'preempted':
       return info(
         `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
@@ -270,7 +267,7 @@ function unansweredMessageSentence(
         `drops ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
             ? 'since its own id is higher and the highest id wins'
-            : 'which it has seen before'),
+            : 'since it has seen this nomination before'),
       );
     case 'promise':
     case 'accepted':
@@ -332,7 +329,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`asks ${formatNodes(to, label)} whether the election is over, so that Paxos may start`);
+      return debug(`asks ${formatNodes(to, label)} whether a leader is elected yet; Paxos starts only after that`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -342,14 +339,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the token "elect ${label(candidate)}"`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)} as leader`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `sends ${token} to ${next}, the next node in the ring`
-    : `passes ${token} on to ${next}, since the highest id wins`;
+    ? `nominates itself as leader, and sends the nomination (a "token") to its neighbour ${next}`
+    : `passes ${token} on to ${next}; the node with the highest id will win`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

@@ -91,7 +91,7 @@ const leadsText = (
   { ballot, from, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'from' | 'promises'>,
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string =>
-  `leads at ${ballotText(ballot)} from slot ${from} on, ` +
+  `leads with ballot ${ballotText(ballot)} from slot ${from} on, ` +
   `since ${formatNodes(nodesOfMemberIds(promises), label)} promised this ballot`;
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -138,7 +138,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'forwards',
         sender,
-        `forwards ${sender}'s requests to ${leader}, since ${sender} seems unable to reach it`,
+        `forwards ${sender}'s requests to ${leader}, since ${sender} seems unable to reach ${leader}`,
       );
     }
     case 'catch-up':
@@ -171,7 +171,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       );
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
-        : `asks ${names} to store which acceptors vote, and with which disks, so that a lost disk is noticed`;
+        : `asks ${names} to store the list of acceptors and their disk ids; a changed id will reveal a lost disk`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -215,7 +215,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', to reach the slot at which the new members take over';
+    const why = logTracker.lacksRule ? '' : ', since the new members take over only at a later slot';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -325,7 +325,9 @@ export function blockedSentence(
   if (change !== undefined) {
     const operation = shortOperation(change);
     return info(
-      labels.length === 0 ? `no longer delays the command (${operation})` : memberChangeBlockedText(operation, labels),
+      labels.length === 0
+        ? `no longer delays the command "${operation}" to wait for other replicas`
+        : memberChangeBlockedText(operation, labels),
     );
   }
   if (leaving !== undefined) {
@@ -422,7 +424,7 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const harm =
     lost + refused === 0
       ? ''
-      : `; it lost ${formatQuantity(lost, 'datagram')} to injected faults and refused ${refused}`;
+      : `; injected faults dropped ${formatQuantity(lost, 'datagram')}, and the node itself refused ${refused}`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
   return debug(`has ${work} since its start${harm}${operations}`);
 }

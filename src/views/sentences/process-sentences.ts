@@ -16,7 +16,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
   if (isNodeFaultEvent(event)) return nodeFaultEventSentence(event);
   switch (event.type) {
     case 'spawned':
-      return debug(`runs as process ${event.pid} (start number ${subjectIncarnation})`);
+      return debug(`runs as process ${event.pid} (start number ${subjectIncarnation} of this node)`);
     case 'ready': {
       // Port 0 stands for a hosted program, which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');

@@ -141,7 +141,7 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   if (asked.length === 0) return null;
   const text =
     'has not heard from a leader for a while; before it tries to lead, ' +
-    `it asks ${formatNodes(asked, label)} whether they have (pre-vote)`;
+    `it asks ${formatNodes(asked, label)} whether they still have a leader (pre-vote)`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 

@@ -72,6 +72,6 @@ test('a step that delivers all messages says what they lead to', async () => {
   const opened = await openPlayground('a-replica-asks-others-if-the-leader-does-not-answer', installation);
   const steps = opened.ok && 'guide' in opened ? (opened.guide?.steps ?? []) : [];
   expect(steps.map(({ text }) => text)).toContain(
-    'All messages arrive. Slot 0 is CHOSEN: r1 and r2 accepted put a 1 in ballot 1.r2.',
+    'All messages arrive. Slot 0 is CHOSEN: r1 and r2 accepted "put a 1" in ballot 1.r2.',
   );
 });

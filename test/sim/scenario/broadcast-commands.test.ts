@@ -50,7 +50,7 @@ describe('lead', () => {
   test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
-    expect(said.at(-1)).toBe('p1 leads at 1.p1 from slot 0 on, since a1 and a3 promised this ballot');
+    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1 from slot 0 on, since a1 and a3 promised this ballot');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });
@@ -122,10 +122,10 @@ describe('a proposer that is started twice', () => {
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(
-      / cannot run twice, .*; only a proposer of an atomic broadcast can$/,
+      / cannot run twice, .*; this command works only for the proposers of an atomic broadcast$/,
     );
     expect(failure(cluster, 'start a1 again')).toMatch(
-      / cannot run twice, .*; only a proposer of an atomic broadcast can$/,
+      / cannot run twice, .*; this command works only for the proposers of an atomic broadcast$/,
     );
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
@@ -144,7 +144,7 @@ describe('nodes that start late', () => {
   test('let a replicated log bootstrap once they have started', () => {
     const { blocks } = replayed(['cluster replicas=3 late=r2', 'start r2', 'quietly deliver everything']);
     expect(blocks[0]?.actualLines).toEqual([
-      'r0 r1 c3 are up, but the cluster cannot form until all its members have started',
+      'r0, r1, c3 are running, but the cluster cannot form until all its members have started',
     ]);
     expect(blocks.at(-1)?.actualLines).toContain('r0 knows configuration 0 from slot 0: r0, r1, r2');
   });
@@ -205,10 +205,10 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    "p1 could not reach a quorum of acceptors to agree on the cluster's members",
+    'p1 could not form the cluster: fewer than a quorum of acceptors confirmed its members',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
-    'the command "found", which forms a new cluster, exists only in an atomic broadcast',
+    'only an atomic broadcast has the command for founding a new cluster ("found")',
   );
 });
 

@@ -291,7 +291,7 @@ describe('an invalid command fails with its line number', () => {
       '"observers=5" is not valid for a cluster; expected proposers=N, ' +
         'acceptors=N, learners=N, clients=N, friends=NAMES',
     ],
-    ['cluster friends=5', 'expected names of up to 12 letters in friends=, found "5"'],
+    ['cluster friends=5', 'expected names of up to 12 letters after "friends=", found "5"'],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
     [

@@ -24,14 +24,14 @@ describe('lead', () => {
       'r0 campaigns at 1.r0 from slot 0',
       'r1 follows 1.r0',
       'r2 follows 1.r0',
-      'r0 leads at 1.r0 from slot 0 on, since r0 and r1 promised this ballot',
+      'r0 leads with ballot 1.r0 from slot 0 on, since r0 and r1 promised this ballot',
     ]);
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
   test('collects promises only from the named replicas, even if they followed a leader', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
-    expect(said).toContain('r2 leads at 2.r2 from slot 0 on, since r2 and r1 promised this ballot');
+    expect(said).toContain('r2 leads with ballot 2.r2 from slot 0 on, since r2 and r1 promised this ballot');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 
@@ -46,8 +46,8 @@ describe('lead', () => {
   test('fails if the replica cannot be elected, or the command is malformed', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 could not start phase 1: it first asks the members for support, ' +
-        'and fewer than a quorum agreed that a new leader is needed',
+      'r0 could not start phase 1: it first asked the members whether a new leader is needed, ' +
+        'and fewer than a quorum said yes',
     );
     expect(failure('lead r3 with r1,r2')).toBe(
       'r3 did not start an election; only a running member that is not already leader or candidate can start one',

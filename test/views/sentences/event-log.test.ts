@@ -98,18 +98,18 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 sends the token "elect l5" to p0, the next node in the ring',
+      'l5 nominates itself as leader, and sends the nomination (a "token") to its neighbour p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes the token "elect l5" on to p1, since the highest id wins',
-      'p0 sends the token "elect p0" to p1, the next node in the ring',
-      'p1 drops the token "elect p0", since its own id is higher and the highest id wins',
+      'p0 passes the nomination of l5 as leader on to p1; the node with the highest id will win',
+      'p0 nominates itself as leader, and sends the nomination (a "token") to its neighbour p1',
+      'p1 drops the nomination of p0 as leader, since its own id is higher and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: the token "elect p1" has gone round the ring of nodes',
+      'p1 wins election 1: its nomination as leader was passed from node to node and has come back',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes the token "elect l5" on to p1, since the highest id wins',
-      'p1 wins election 1: the token "elect p1" has gone round the ring of nodes',
+      'p0 passes the nomination of l5 as leader on to p1; the node with the highest id will win',
+      'p1 wins election 1: its nomination as leader was passed from node to node and has come back',
       'p1 gives p0 their roles',
     ]);
   });
@@ -128,9 +128,7 @@ describe('the election', () => {
   test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe(
-      'p0 skips p1 in the ring of nodes, since that node does not answer in the election',
-    );
+    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1 during the leader election, and skips that node');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
@@ -145,7 +143,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 the decision: x', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['asks a2 whether the election is over, so that Paxos may start', { type: 'start-query' }],
+    ['asks a2 whether a leader is elected yet; Paxos starts only after that', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -180,8 +178,8 @@ describe('restarts and exits', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts (start number 2); its disk held the round of its last ballot (3; the next will be ' +
-        'higher), its promise for ballot 1.p0 and its vote for 1.p0 = x',
+      'a2 restarts (start number 2); its disk held round 3 as the last one that it used, ' +
+        'its promise for ballot 1.p0 and its vote for 1.p0 = x',
     );
     script.restarts(a3, []);
     expect(lastOf(script)).toBe('a3 restarts (start number 2); its disk held nothing yet');

@@ -157,7 +157,7 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads at 2.r1 from slot 4 on, since r1, r2 promised this ballot');
+  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1 from slot 4 on, since r1, r2 promised this ballot');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 applies slots 4-5');
 });
 
