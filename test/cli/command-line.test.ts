@@ -78,11 +78,11 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
   [
     'explore --loss --duplicate any',
-    '--loss has no effect with --duplicate any: each message may then arrive any number of times, or never',
+    'leave out --loss: the option "--duplicate any" already covers lost messages as well as duplicated ones',
   ],
   [
     'explore --quirk answers-before-sync',
-    '--quirk answers-before-sync cannot be explored: explore assumes that nodes sync their disks ' +
+    '--quirk answers-before-sync cannot be explored: the search assumes that nodes sync their disks ' +
       'before they answer, and never lose a disk; see paxos-tui gallery answers-before-sync',
   ],
   ['explore --quirk forgets-promis', 'there is no broken version "forgets-promis"; did you mean forgets-promise?'],
@@ -96,11 +96,12 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
   [
     'explore --log --timers 1',
-    'leave out --timers: it limits how often messages are resent, but with --log they may always arrive again',
+    'leave out --timers: it limits resending, but --log already lets each message arrive any number of times',
   ],
   [
     'explore --quirk unites-runs',
-    '--quirk unites-runs breaks the atomic broadcast, which explore does not cover; see paxos-tui gallery unites-runs',
+    '--quirk unites-runs breaks the atomic broadcast, which this command cannot check; ' +
+      'see paxos-tui gallery unites-runs',
   ],
   ['explore --quirk executes-again', '--quirk executes-again needs --log: it is a bug of replicated logs'],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
@@ -110,7 +111,7 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   [
     'explore --log --quirk joiner-votes',
-    '--quirk joiner-votes breaks a part of the log that is not explored: ' +
+    '--quirk joiner-votes breaks a feature that is not explored: ' +
       'the search covers only ballots, votes and decisions; see paxos-tui gallery joiner-votes',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],

@@ -144,7 +144,7 @@ describe('the shipped scenarios', () => {
     const { code, stderr } = await runHere('scenario', '--write', 'one-value-is-chosen');
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: 'paxos-tui: --write needs a file of your own; one-value-is-chosen is a built-in scenario\n',
+      stderr: 'paxos-tui: --write needs a file of your own; "one-value-is-chosen" is a built-in scenario\n',
     });
   });
 });

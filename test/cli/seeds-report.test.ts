@@ -138,9 +138,11 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    expect(linesOf(1_000, duelless).slice(2)).toEqual(['25 of 26 coverage goals reached; missing: a duel']);
+    expect(linesOf(1_000, duelless).slice(2)).toEqual([
+      '25 of 26 coverage goals reached; situations that never occurred: a duel',
+    ]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; missing: a duel',
+      '25 of 26 coverage goals reached; situations that never occurred: a duel',
       'none of 1,001 seeds led to these situations; ' +
         'they may be impossible in this cluster (for example, a duel needs two proposers)',
     ]);
@@ -149,7 +151,8 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; missing: an acceptor that was asked to vote after it had lost its disk',
+      '25 of 26 coverage goals reached; situations that never occurred: ' +
+        'an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
 

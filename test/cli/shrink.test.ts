@@ -34,7 +34,7 @@ test('--shrink prints the size before and after, then a scenario with its verdic
   expect(scenario[0]).toBe('# agreement is violated: two values are decided in decree 0: y and x.');
   const [about = ''] = scenario.join('\n').split('\ncluster ');
   expect(about.replaceAll('\n# ', ' ')).toContain(
-    ' This is a shortened run of the preset duel with promises-any-ballot under random faults (seed 1). ' +
+    ' This is a shortened run of the preset "duel" with the bug "promises-any-ballot" under random faults (seed 1). ' +
       `The original had ${sizes?.[1]}; this one has ${sizes?.[2]}.`,
   );
   const replay = replayScenario(scenario.join('\n'), createMachine);

@@ -74,7 +74,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: every property held, and --shrink can only shorten a run that violates safety\n/,
+      /^seed 1: every property held, so nothing was shortened; --shrink needs a safety violation\n/,
     );
   });
 
@@ -207,7 +207,10 @@ describe('seeds on many machines', () => {
       });
     }
     const other = await run('sim', 'run2', ...seeds, '--report', file('whole.json'));
-    expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot be continued, since it ') });
+    expect(other).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('cannot add to the existing report, since it '),
+    });
   });
 
   test('an interrupted run resumes from its report, and runs no seed again', async () => {

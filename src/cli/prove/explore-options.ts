@@ -41,7 +41,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    const reason = 'breaks the atomic broadcast, which explore does not cover';
+    const reason = 'breaks the atomic broadcast, which this command cannot check';
     return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
@@ -56,14 +56,14 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
     if (value !== undefined) return `${name} needs --log`;
   }
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
-    return `--only ${only} needs --log: ${only} is a property of a log`;
+    return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return '--loss has no effect with --duplicate any: each message may then arrive any number of times, or never';
+    return 'leave out --loss: the option "--duplicate any" already covers lost messages as well as duplicated ones';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
-    const reason = 'explore assumes that nodes sync their disks before they answer, and never lose a disk';
+    const reason = 'the search assumes that nodes sync their disks before they answer, and never lose a disk';
     return `--quirk ${outside} cannot be explored: ${reason}; see paxos-tui gallery ${outside}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
@@ -78,7 +78,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
   if (options.timers !== undefined)
-    return 'leave out --timers: it limits how often messages are resent, but with --log they may always arrive again';
+    return 'leave out --timers: it limits resending, but --log already lets each message arrive any number of times';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],
@@ -93,7 +93,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'breaks a part of the log that is not explored: the search covers only ballots, votes and decisions'
+      ? 'breaks a feature that is not explored: the search covers only ballots, votes and decisions'
       : 'does not affect replicated logs: leave out --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }

@@ -10,6 +10,10 @@ import { logBoundsMax, checkedLogProperties } from '../../sim/explore/log/bounds
 import type { ExploreOptions } from './explore-options.js';
 
 const simHelpText = `
+A preset describes a cluster, and a seed fixes all random choices of one run.
+--swarm adds random faults, and --quirk runs a deliberately broken Paxos.
+--strokes takes random steps instead of simulating time (a random walk).
+
 General options that also apply:
   --seed <number>    the seed to run (default: the preset's, or 1); the same
                      preset and seed always give the same run
@@ -65,7 +69,8 @@ Exit codes:
 
 const scenarioHelpText = `
 General options that also apply:
-  --json  without a name: print the list as one object per line
+  --json  print the list of scenarios as JSON, one object per line (only if you
+          do not name a scenario)
 
 Examples:
   paxos-tui scenario                           list the scenarios by topic, each
@@ -91,14 +96,14 @@ Commands for single-decree Paxos:
 
 Commands for a replicated log:
   cluster replicas=3 joiners=1 clients=1 app=kv
-                           a key-value store with three replicas, and a fourth
-                           that may join later
+                           a key-value store with three replicas; joiners=1
+                           adds a fourth that may join later
   lead r0 with r1,r2       make r0 the leader, with promises from r1 and r2
   propose c4 value=put a x
                            the client c4 sends the command "put a x"
   quietly deliver everything
                            deliver all messages; "quietly" shortens the answer
-  campaign r2 with r1      r2 starts phase 1, to become the leader
+  campaign r2 with r1      like lead, but stop once r2 has sent its prepares
   applied                  show how far each replica has executed the log
 
 Commands for an atomic broadcast:
@@ -114,7 +119,8 @@ Other commands:
   for messages             drop, duplicate, inject, in-flight
   for nodes                crash, restart, pause, resume, timer, timers
   for disks                hold-disk, sync, state
-  for the cluster          open-decree, election
+  for the cluster          election (start the first leader election),
+                           open-decree (start the next instance of Paxos)
 
 docs/scenarios.md in the repository explains every command and setting.
 
@@ -131,8 +137,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .description('simulate a cluster: show each message of one run, or test many random runs on all cores')
     .argument('[preset]', "a preset's name or file, or a .js file with your own protocol")
     .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
-    .option('--swarm', "in a single run, replace the preset's faults with the random faults that --seeds uses")
-    .option('--strokes', 'test a replicated log or an atomic broadcast with a random walk (explained below)')
+    .option('--swarm', "run one seed with random faults (as --seeds does) instead of the preset's faults")
+    .option('--strokes', 'test a replicated log or an atomic broadcast in random steps (see "Random walks" below)')
     .option(
       '--small',
       'make a replicated log small (few replicas, commands and slots), so that rare cases happen sooner',
@@ -255,9 +261,9 @@ states, so you may want to set --states-max.
 What is explored for single-decree Paxos:
   - The nodes are proposers, acceptors and learners. The search skips the leader
     election at the start. Each proposer has one request with its own value.
-  - Messages arrive in any order, or never. A message that never arrives is as
-    good as lost, so you do not need --loss. That option also drops messages
-    explicitly, which adds states but gives the same verdict.
+  - Messages arrive in any order, or never. So lost messages are always covered.
+  - --loss makes losing a message a step of its own. This adds states, but never
+    changes the verdict.
   - A node that crashes restarts from its disk at once. It may also crash
     between syncing its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
@@ -266,13 +272,15 @@ What is explored for single-decree Paxos:
 What is explored with --log:
   - The nodes are replicas of a log. --proposers sets how many of them may lead,
     each with one client.
-  - A message from a leader, or from a replica that tries to become one, may
-    arrive at any time, and any number of times or never.
+  - Messages from leaders and candidates may be delayed, duplicated or lost,
+    without any limit.
   - Replies are simplified, to keep the search small. The promises or votes of
     a quorum arrive together. A rejection arrives immediately or never. A
     replica that asks for missed decisions (--catch-up) gets them immediately.
-  - Heartbeats are explored only if they announce a decision. Reads, snapshots,
-    membership changes and the forming of the cluster are not explored.
+  - A leader's heartbeat can tell the others which slots are decided. Only such
+    heartbeats are explored.
+  - Reads, snapshots, membership changes and the forming of the cluster are not
+    explored.
 
 Examples:
   paxos-tui explore --acceptors 3 --proposers 2 --rounds 1
@@ -297,7 +305,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
   program
     .command('explore')
     .description('check every reachable state of a small cluster (model checking)')
-    .option('--log', 'explore replicas of a log instead of single decrees')
+    .option('--log', 'explore a replicated log instead of single-decree Paxos')
     .option(
       '--acceptors <n>',
       'number of acceptors (default: 3), or of replicas with --log (default: 5)',
@@ -317,7 +325,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       'how many times each retransmission timer may fire (default: 0)',
       wholeNumberParser(0, timers),
     )
-    .option('--loss', 'drop messages explicitly, instead of just never delivering them (same verdict, more states)')
+    .option('--loss', 'make losing a message a step of its own; this adds states, but never changes the verdict')
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
       '--catch-up <n>',

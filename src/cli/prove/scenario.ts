@@ -34,7 +34,7 @@ async function playScenario(
 ): Promise<number> {
   const { file, isShipped } = await locateScenario(name, scenariosFolder);
   if (isShipped && options.write === true)
-    return exitWithUsageError(`--write needs a file of your own; ${name} is a built-in scenario`);
+    return exitWithUsageError(`--write needs a file of your own; "${name}" is a built-in scenario`);
   const read = await readScenarioText(file);
   if (!read.ok) {
     const unknown = read.isAbsent ? await unknownScenarioText(name, scenariosFolder) : null;

@@ -167,7 +167,8 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another name` };
   const difference = continueProblem(read.report, empty);
   if (difference === null) return read;
-  return { ok: false, reason: `--report ${file}: cannot be continued, since ${difference}; choose another name` };
+  const reason = `--report ${file}: this run cannot add to the existing report, since ${difference}`;
+  return { ok: false, reason: `${reason}; choose another file name` };
 }
 
 /** Returns why a run cannot continue an earlier report, or null. */
@@ -216,7 +217,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${formatThousands(seeds)}${of} run, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
-      unseen.length === 0 ? '' : `; missing: ${missing.join(', ')}${more}`
+      unseen.length === 0 ? '' : `; situations that never occurred: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),
   ];

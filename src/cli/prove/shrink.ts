@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { createMachine } from '../../paxos/machine.js';
 import type { Preset } from '../../schema/preset.js';
-import { faultProfilesOf, bugTitleSuffix } from '../../sim/gallery/broken-versions.js';
+import { faultProfilesOf } from '../../sim/gallery/broken-versions.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../sim/shrink/shrink.js';
 import { seedRunners, type SeedResult, type RunMode } from '../../sim/run-seed.js';
@@ -31,8 +31,8 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(
-      `seed ${seed} violates ${outcome.property}, but --shrink cannot turn the run into a short scenario: ` +
-        'the violation disappears when the same messages are replayed as a scenario',
+      `seed ${seed} violates ${outcome.property}, but --shrink cannot shorten this run. ` +
+        'It replays the messages as a script of commands (a scenario), and there the violation does not occur',
     );
     return exitCodes.propertyViolated;
   }
@@ -71,7 +71,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: every property held, and --shrink can only shorten a run that violates safety\n` +
+    `seed ${seed}: every property held, so nothing was shortened; --shrink needs a safety violation\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
@@ -86,7 +86,7 @@ const runSizeText = ({ events, nodes }: ShrunkSeed['before']): string =>
 function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
-    notes.push('the violation did not occur with one decree alone, so the scenario was made from all decrees');
+    notes.push('shrinking began with all decrees (instances of Paxos), since one alone did not show the violation');
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, since the violation occurred only with it');
   if (!isMinimal) notes.push('the search hit its limit, so a shorter scenario may exist');
@@ -99,11 +99,12 @@ function scenarioComment(
   shrunk: ShrunkSeed,
 ): readonly string[] {
   const { property, violation, before, after } = shrunk;
-  const wrong = quirks.length === 0 ? '' : ` ${bugTitleSuffix(quirks)}`;
+  const bugs = quirks.map((quirk) => `"${quirk}"`).join(' and ');
+  const wrong = quirks.length === 0 ? '' : ` with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}`;
   const faults = { plain: '', swarm: ' under random faults', strokes: ' on a random walk' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
-    `This is a shortened run of the preset ${name}${wrong}${faults} (seed ${seed}). ` +
+    `This is a shortened run of the preset "${name}"${wrong}${faults} (seed ${seed}). ` +
       `The original had ${runSizeText(before)}; this one has ${runSizeText(after)}.`,
   ];
 }

@@ -43,10 +43,10 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'An acceptor that accepts a ballot does not also promise it, so an older proposal can overwrite the accepted ' +
-      'one.',
+    'When an acceptor accepts a proposal, it does not raise its promise to that ballot. So a proposal with a ' +
+      'lower ballot can still overwrite the accepted value.',
     'The database ScyllaDB had this bug in its Paxos-based transactions: a node accepted a proposal without ' +
-      'regard to the proposals that it had accepted before (issue 6139, 2020).',
+      'comparing it with the proposals that it had accepted before (issue 6139, 2020).',
   ),
   'promise-omits-accepted': describeBug(
     'safe-at',
@@ -59,8 +59,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor reports its value with the ballot that it last promised, not the ballot in which it accepted ' +
-      'the value. So an old value may look like the newest.',
+    'In a promise, an acceptor labels its accepted value with the wrong ballot: the one that it last promised. ' +
+      'So an old value may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -79,7 +79,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'promise-monotone',
     'A node that lost its disk continues to vote, as if it had never promised anything.',
     'Paxos Made Live (2007), section 5.1, describes this problem: a replica that has lost its disk must not vote ' +
-      'until it has seen a whole new instance of Paxos.',
+      'until it has watched a new instance of Paxos from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -189,7 +189,8 @@ const describeLogBug = (breaks: PropertyName, sentence: string, known: string | 
 export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'omits-slots-from-promise': describeLogBug(
     'safe-at',
-    'A promise omits the first slot that the prepare asked about, so the new leader believes that this slot is empty.',
+    'A prepare asks about a range of slots, but the promise leaves out the first of them. So the new leader ' +
+      'believes that this slot is empty.',
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
@@ -198,7 +199,7 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
-    'When a promise arrives in several parts, a leader reads only the first part and ignores the rest.',
+    'A long promise is split into several messages. The leader reads only the first message and ignores the rest.',
   ),
   'joiner-votes': describeLogBug(
     'membership',
@@ -215,8 +216,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'After a restart, an acceptor reports every slot in its snapshot as discarded, even if no other replica ' +
-      'knows the decision yet. A new leader skips such a slot, and waits forever for its decision.',
+    'A restarted acceptor tells a new leader to skip every slot in its snapshot, even if no other replica knows ' +
+      'the decision. If this acceptor then crashes, the leader waits forever for that decision.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -228,8 +229,7 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'fills-holes-early': describeLogBug(
     'safe-at',
-    'A leader proposes commands, or no-ops for gaps, in slots for which it does not yet have a quorum of ' +
-      'promises.',
+    'A leader proposes commands or no-ops too early, before it has a quorum of promises for their slots.',
   ),
   'recomputes-batch': describeLogBug(
     'one-value-per-ballot',
@@ -246,13 +246,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader learns that a slot was decided in a higher ballot, but keeps leading and announces that the slot ' +
-      'is decided. Its followers then execute its own proposal, which lost.',
+    'A leader learns that a higher ballot has decided a slot, but keeps leading. It announces "decided" without ' +
+      'naming the value, so followers execute the losing value that they accepted from this leader.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader receives a snapshot of slots that another leader has won, but keeps leading and announces that ' +
-      'they are decided. Its followers then execute its own proposals, which lost.',
+    'A leader gets a snapshot of slots decided under another leader, but keeps leading. It announces "decided" ' +
+      'without naming the values, so followers execute the losing values that they accepted from it.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -292,8 +292,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'answers-end-once': describeLogBug(
     'progress',
-    'A client that is done ends its session with a last command. Replicas never resend the answer to it, so ' +
-      'the client waits forever if that answer is lost.',
+    'A client sends a last command to end its session. Replicas answer this command only once, so the client ' +
+      'waits forever if the answer is lost.',
   ),
   'counts-old-members': describeLogBug(
     'membership',
@@ -310,8 +310,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A cluster was wiped and began a new log under the same cluster id. Replicas check only this id, so they ' +
-      'take decisions from a replica that still has the old log.',
+    'A cluster was wiped and began a new log, but one replica still has the old log. Both logs have the same ' +
+      'cluster id, and replicas check nothing else, so they copy decisions from the old log.',
   ),
 };
 
@@ -321,8 +321,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'founds-alone': {
     breaks: 'membership',
     sentence:
-      'A new list of acceptors (a configuration) may be used only once a quorum has stored it. Here, proposers and ' +
-      'learners use it as soon as one acceptor has.',
+      'A quorum must store a new list of acceptors (a configuration) before anyone uses it. Here, proposers and ' +
+      'learners use the list as soon as one acceptor has stored it.',
     known: null,
   },
   'believes-any-table': {
@@ -335,50 +335,50 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'A cluster lost its disks and started afresh, but a proposer adds an acceptor that still has its old votes. ' +
-      'These votes then override new decisions.',
+      'All acceptors but one lost their disks, and the cluster started afresh. A proposer lets the remaining ' +
+      'acceptor join the new cluster, where the old votes can replace newly chosen values.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'A restarted acceptor forgets which list of acceptors is in use, and follows a list that was only proposed. ' +
-      'Then it may be impossible to elect a leader.',
+      'A restarted acceptor forgets which list of acceptors is in use, and follows a list that never took effect. ' +
+      'The others then lack its promise, and may be too few to elect a leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'An acceptor gives a promise even to a proposer that is left over from an earlier run of the cluster. That ' +
-      'proposer counts on other acceptors, so it may overwrite a chosen value.',
+      'An acceptor gives a promise to a proposer left over from an earlier run of the cluster. That proposer has ' +
+      'an outdated list of acceptors, so its quorum may miss a chosen value and overwrite it.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'An acceptor tells a new leader that a slot is decided before it has stored this fact. The leader skips the ' +
-      'slot, so if the acceptor restarts, the decision may never be learned.',
+      'Acceptors tell a new leader that a slot is decided, so the leader skips it. But they have not stored this ' +
+      'fact: after a restart, no node knows the decision, and none proposes the value again.',
     known: null,
   },
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'A proposer was started twice with the same id. Each process also counts the promises given to the other, so ' +
+      'Two proposer processes were started with the same id. Each also counts the promises given to the other, so ' +
       'both lead with the same ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer picks its round without regard to acceptors that it does not know as members. If only ' +
-      'they have seen its last ballot, it uses that ballot again.',
+      'A restarted proposer asks the acceptors which rounds are used, but ignores answers from acceptors missing ' +
+      'from its member list. So it may overlook its own last ballot, and use that ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'Votes name their value only by a hash. A learner does not check this hash, so it counts votes for one value ' +
-      'as votes for another.',
+      'A vote contains a hash of the value, not the value itself. A learner does not check this hash, so it ' +
+      'counts votes for one value as votes for another.',
     known: null,
   },
   'tells-each-value-once': {

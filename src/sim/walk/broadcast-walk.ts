@@ -66,9 +66,11 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `, but is cut off from ${processNamesOf(far)}`;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `; if it sends out a list of the voting acceptors, ${receivers} can receive it` : '';
+    const reached = isToFew ? `. Updates to the list of acceptors can reach ${receivers}` : '';
     const state = isWiped ? 'has lost its disk' : 'is running';
-    walk.stepDescriptions.push(`${each.name} ${state}; ${node.name} asks which acceptors are up${cutOff}${reached}`);
+    walk.stepDescriptions.push(
+      `${each.name} ${state}. Next, ${node.name} asks which acceptors are up${cutOff}${reached}`,
+    );
   }
 }
 
@@ -378,7 +380,7 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
   walk.stepDescriptions.push(
-    `${leader.name} adds ${processNamesOf(late)} to the voting acceptors, but ${behind.name} misses the change`,
+    `${leader.name} adds ${processNamesOf(late)} to the list of acceptors, but ${behind.name} misses the change`,
   );
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
@@ -386,8 +388,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${leader.name} restarts, as do the acceptors that it has just added; ` +
-      `it asks which acceptors are up, and ${behind.name} answers first`,
+    `${leader.name} and the new acceptors restart. Then ${leader.name} asks which acceptors are up. ` +
+      `The first answer comes from ${behind.name}, which still has the old list of acceptors`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -415,7 +417,7 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} adds ${late.name} to the voting acceptors, but only ${heard.name} learns of the change; ` +
+    `${leader.name} adds ${late.name} to the list of acceptors, but only ${heard.name} learns of the change; ` +
       `then ${late.name} loses its disk`,
   );
 };

@@ -101,7 +101,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} is cut off from ${processNamesOf(far)}, so it asks replicas of the old log for decisions`,
+    `${behind.name} is cut off from ${processNamesOf(far)}. ` +
+      'It asks for missed decisions, but reaches only replicas that still have the log from before the disk loss',
   );
   return true;
 }
@@ -144,9 +145,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} leads until it is cut off and ${next.name} takes over; ` +
-      `${reader.name} sends a read to ${node.name}; ` +
-      `only now does ${node.name} get the replies to a heartbeat that it sent while it was the leader`,
+    `the leader ${node.name} is cut off, and ${next.name} takes over. ` +
+      `Then ${reader.name} sends a read to ${node.name}. ` +
+      `Late replies to an old heartbeat now reach ${node.name}, as if it were still the leader`,
   );
   return true;
 }
@@ -277,9 +278,10 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `the leader ${node.name} asks ${next.name} for missed decisions, but restarts before the answer comes; ` +
-      `while it tries to be elected again, ${next.name} takes over; ` +
-      `${node.name} now gets the late answer first, and then the promises of ${friend.name} and ${voter.name}`,
+    `the leader ${node.name} asks ${next.name} for missed decisions. ` +
+      `Then ${node.name} restarts and begins phase 1. ` +
+      `Meanwhile, ${next.name} becomes the leader. Now the requested decisions reach ${node.name}, ` +
+      `followed by the delayed promises of ${friend.name} and ${voter.name}`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

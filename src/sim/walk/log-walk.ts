@@ -231,7 +231,7 @@ function decideOnStoppingReplicas(
   }
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
   const detail = isTold
-    ? `without the votes of ${processNamesOf(gone)}, which can fetch the decisions afterwards`
+    ? `but is cut off from ${processNamesOf(gone)}. The cut-off replicas can fetch the decisions afterwards`
     : 'but its heartbeats, which would announce the decisions, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }

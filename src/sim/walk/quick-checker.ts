@@ -103,7 +103,7 @@ export class QuickChecker {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
-      const text = `a replica had reported every slot below ${claimed} as executed, but lost this one in a restart`;
+      const text = `a restarted replica lost the decision, after reporting every slot below ${claimed} as executed`;
       if (applied < claimed) return { text, slot: applied };
     }
     for (const effect of effects) {
@@ -141,7 +141,7 @@ export class QuickChecker {
               this.#histories,
               effect.decree,
               effect.history,
-              'a snapshot was made from other commands than those in the log',
+              'a snapshot does not match the commands in the log',
             );
       case 'configured':
         return this.#checkConfiguration(effect.configuration);
@@ -155,7 +155,7 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const missed = `a completed command in slot ${floor - 1}`;
-        const text = `a read sees only the slots below ${effect.index}, and misses ${missed}`;
+        const text = `a read stops too early: it sees only earlier slots, so it misses ${missed}`;
         return effect.index < floor ? { text, slot: effect.index } : null;
       }
       case 'send': {

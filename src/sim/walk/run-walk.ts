@@ -259,7 +259,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     findProblem: () => {
       const node = seating.findRunningNonMember();
       if (node === null) return null;
-      return `${labelOf(preset.configuration, node)} is running, but no proposer has added it to the voting acceptors`;
+      return `${labelOf(preset.configuration, node)} is running, but has not been added to the list of acceptors`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,

@@ -66,7 +66,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     duplicates === 'any' ? 'messages may arrive any number of times' : some(duplicates, 'duplicate'),
     crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
     repetitions,
-    `messages may be lost${loss ? ' (dropped explicitly, not just left undelivered)' : ''}`,
+    `messages may be lost${loss ? ' (each loss is a step of its own)' : ''}`,
   ].join(', ');
 }
 

@@ -135,7 +135,8 @@ function historyAfterSend(
     const [report, held] = [message.accepted, last].map((each) =>
       each === null ? 'nothing' : formatProposal(each, ballotText),
     );
-    const text = `reports ${report} in its promise, although it accepted ${held}, so an unsafe value may be proposed`;
+    const risk = 'so a proposer may overwrite a chosen value';
+    const text = `reports ${report} in its promise, although it accepted ${held}, ${risk}`;
     findings.push({ property: 'safe-at', text });
   }
   return historyAfterPromise(facts, message.ballot, findings, ballotText);
@@ -259,7 +260,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;
-      const risk = 'no quorum has ruled out that another value is chosen at a lower ballot';
+      const risk = 'another value may have been chosen at a lower ballot, or may still be';
       const text = `${labelOf(configuration, node)} proposes ${what}, although ${risk}`;
       return { property: 'safe-at', text };
     }
