@@ -133,7 +133,7 @@ export async function saveEventLog(
     write(panes.eventLog.matchingItems());
   }
   const problem = file.close();
-  if (problem !== null) return { isSaved: false, text: `The log was saved only in part: ${problem}.` };
+  if (problem !== null) return { isSaved: false, text: `The log file ${problem}.` };
   const lines = `${formatThousands(count)} line${count === 1 ? '' : 's'}`;
   return isWanted
     ? { isSaved: true, text: `Saved ${lines} to ${path}.` }

@@ -96,7 +96,7 @@ describe('the page of a node', () => {
     expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are confirmed as decided/);
     expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
-      /votes +counted: this acceptor is on the list of members\nmembers +a1 a2 a3; any 2 are a quorum/,
+      /votes +count, since this acceptor is on the list of members\nmembers +a1 a2 a3; any 2 are a quorum/,
     );
     expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +nothing/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');

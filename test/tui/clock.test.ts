@@ -242,7 +242,7 @@ describe('the page that explains a decision (y)', () => {
   });
 
   test('a node that has not decided yet has no certificate', () => {
-    expect(open(at(60)).notice?.text).toBe('p0 has not decided yet at this event.');
+    expect(open(at(60)).notice?.text).toBe('p0 has not decided at this point of the run.');
     expect(open({ ...run, selected: null }).notice?.text).toBe('No node is selected.');
   });
 

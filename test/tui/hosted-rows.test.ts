@@ -93,6 +93,6 @@ test("K counts only running programs, and the diagram's hints fit a hosted run",
   expect(screenOf(drawn, feed, facts).join('\n')).toContain('f filter, such as n0 or text from a message');
   const warnings = press(drawn, facts, 'e').state;
   expect(screenOf(warnings, feed, facts).join('\n')).toContain(
-    'no row is a warning or an error; press e to change what is shown',
+    'no rows with warnings or errors; press e to change what is shown',
   );
 });

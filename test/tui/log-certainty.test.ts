@@ -77,7 +77,7 @@ test('a slot that exists only in a snapshot is shown as decided, not as a hole',
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
   expect(page === null ? '' : plainPageText(page)).toContain(
-    'decided before this dashboard attached: a snapshot contains this slot',
+    'decided before this dashboard connected, and known only from a snapshot',
   );
 });
 
@@ -110,11 +110,11 @@ test('properties that the trace level cannot show are listed as not checked', ()
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
     return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
   };
-  expect(pageAt('steps')).toMatch(/not checked +bank-total\. These checks need a more detailed recording/);
+  expect(pageAt('steps')).toMatch(/not checked +bank-total\. A check is skipped if it needs a more detailed/);
   expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a more detailed recording/,
+    /^ +safe [\s\S]*not checked +.*linearizability.*\. A check is skipped if it needs a more detailed/,
   );
   expect(pageAt('counters')).toMatch(
-    /^ +not checked [\s\S]*checked +nothing: with the setting trace=counters, the run records too little/,
+    /^ +not checked [\s\S]*checked +no property, because the run records too little \(the setting is trace=counters\)/,
   );
 });

@@ -153,8 +153,8 @@ export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
     expectedNetworkFaults(state, facts),
     { rules: [], groups: [] },
     done,
-    'the removal of all network faults',
-    'The network faults that you had ended are back.',
+    'end all network faults',
+    'The network faults are back in force.',
   );
 }
 
@@ -266,7 +266,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const text =
     deed.type === 'end'
       ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
-      : `Cannot undo "${deed.text}": the fault has been changed since you set it.`;
+      : `Cannot undo "${deed.text}": the faults have changed since then.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }
 

@@ -133,9 +133,9 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
         : `loss ${percentText(effect.ratio)} of ${what}`;
     case 'burst': {
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
-      const chances = `${percentText(enterRatio)} to start a burst, ${percentText(leaveRatio)} to end it`;
+      const chances = `${percentText(enterRatio)} chance to start one and ${percentText(leaveRatio)} to end it`;
       const lost = lossRatio === 1 ? 'all' : percentText(lossRatio);
-      return `burst loss of ${what}: ${lost} are lost during a burst (chance per message: ${chances})`;
+      return `burst loss of ${what}: ${lost} are lost in a burst. Each message has a ${chances}`;
     }
     case 'delay': {
       const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);

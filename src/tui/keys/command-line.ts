@@ -200,7 +200,7 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 /** Explanations for the forms of commands whose syntax does not explain itself. */
 export const commandNotes: ReadonlyMap<string, string> = new Map([
-  [membersUsage, 'give one or more parts; 2+2 are the quorum sizes of phase 1 and phase 2'],
+  [membersUsage, 'use at least one [...]; "2+2" means quorums of 2 in phase 1 and 2 in phase 2'],
 ]);
 
 /** The syntax of each command, for the hint below the input line. */

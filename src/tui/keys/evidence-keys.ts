@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'leave the violation and show the run as it was at the selected event',
+        label: 'close this view and show the run as it was at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -108,7 +108,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   // A decision can also be explained if another node knows it, or if a quorum has accepted the value.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
-  return `${node.label} has not decided yet${atThisEventText(facts)}.`;
+  return `${node.label} has not decided ${yetText(facts)}.`;
 };
 
 export const certificateKey: KeySection = {
@@ -176,14 +176,15 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
     // A chosen value (accepted by a quorum) can be explained even before any node has learned it.
     const state = slotState(facts.slots.slotAt(slot), facts);
     const isOpen = slot >= facts.slots.firstSlot && state !== 'chosen' && state !== 'decided';
-    return isOpen ? `Slot ${slot} is not decided yet${atThisEventText(facts)}.` : null;
+    return isOpen ? `Slot ${slot} is not decided ${yetText(facts)}.` : null;
   }
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'No node is selected. Press 4 to list the slots, then y to explain one.';
   if (node.replica === null)
     return `${node.label} keeps no log. Press 4 to list the slots of the log, then y to explain one.`;
-  return `${node.label} has executed no slot yet${atThisEventText(facts)}.`;
+  return `${node.label} has executed no slot ${yetText(facts)}.`;
 }
 
-const atThisEventText = ({ viewedEvent }: RunFacts): string => (viewedEvent?.isPast === true ? ' at this event' : '');
+const yetText = ({ viewedEvent }: RunFacts): string =>
+  viewedEvent?.isPast === true ? 'at this point of the run' : 'yet';

@@ -99,7 +99,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The key for this is now 2, but d still works.'),
+        effect: releaseChosenMessage('duplicate', ' The new key to duplicate is "2", but "d" still works.'),
         whyUnavailable: mayReleaseMessages,
       },
       {

@@ -38,7 +38,7 @@ export const diagramKeys: KeySection = {
       keys: '5',
       hint: 'diagram',
       currentHint: (state) => (isDiagramFocused(state) ? 'log and messages' : null),
-      label: 'replace the log with a diagram of who sends what to whom; press again to close it',
+      label: 'replace the event log with a diagram of who sends what to whom; press again to close it',
       effect: toggleDiagram,
     },
     {

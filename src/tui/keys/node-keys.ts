@@ -150,7 +150,7 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'Counting this one, a whole quorum would have no data, and may start over and decide other values.'
+    ? 'A quorum of acceptors would then be empty. They may start over from slot 0 and decide other values.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -74,7 +74,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
 }
 
 const leaveKeyLabel =
-  'close this page. If it is about a log line, a message or a violation, also go to the events behind it';
+  'close this page. On the page of a log line, a message or a violation, also jump to that point of the run';
 const closeKeyLabel = 'close the page, or clear search and filter; never quits';
 
 export const programKeys: readonly KeySection[] = [
@@ -122,7 +122,7 @@ export const programKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'ctrl-c',
-        label: 'quit; press it twice to skip the question and any waiting',
+        label: 'quit; press it twice to quit at once, without confirming or waiting',
         effect: interruptDashboard,
       },
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },

@@ -80,8 +80,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot is the node that acts, and the arrow is a message that arrived; ' +
-      'a digit counts several messages',
+      'in the diagram, the dot is the node that acts, and the arrow is a message that arrived; a digit is the ' +
+      'number of messages',
     hint: 'arrows',
   },
   {
@@ -91,7 +91,9 @@ const diagramHelp: readonly HelpLine[] = [
   },
   {
     keys: '○',
-    text: 'in the last line of the diagram, a node that waits for a timer; the text beside it says how long at most',
+    text:
+      'in the last line of the diagram, a node that waits for a timer; the text beside it gives the longest ' +
+      'possible wait',
   },
   { keys: '░ ┊', text: 'in the diagram, a node is shaded while it is down, and dotted while it is paused' },
   { keys: '═══', text: 'in the diagram, a value was chosen, or the leader changed' },
@@ -102,8 +104,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'E',
     text:
-      'winner of the ring election, which comes before Paxos and is no part of it. The winner only tells each ' +
-      'node whether it is a proposer, an acceptor or a learner',
+      'the node that was elected to assign the roles: proposer, acceptor or learner. This "ring election" takes ' +
+      'place before Paxos starts, and is not part of Paxos',
   },
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
@@ -116,35 +118,40 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
   { keys: 'in 6 s', text: 'the node will send a request within 6 s' },
   { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
-  { keys: 'wait 6s', text: 'another timer of the node fires within 6 s, for example to start an election' },
+  { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
     text:
-      'before Paxos starts, the nodes pass messages (tokens) round a ring to elect the node that assigns the ' +
-      'roles. This node has told its neighbour that node 10 should win',
+      'this node has told its neighbour that node 10 should win the ring election (see E above). A token is a ' +
+      'message that names a candidate',
   },
   { keys: 'asks 55', text: 'the client asks for the value 55 to be decided' },
   { keys: 'safe', text: 'no property was violated so far' },
   { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
   ...diagramHelp,
-  { keys: 'known', text: 'a column in a broadcast: 40 means that the acceptor knows the decisions of slots 0 to 39' },
-  { keys: 'top', text: 'a column in a broadcast: 42 means that the acceptor has accepted nothing in slot 42 or later' },
-  { keys: 'same order', text: 'a check of a broadcast: all learners print the same lines in the same order' },
+  {
+    keys: 'known',
+    text: 'column of an atomic broadcast; 40 means that the acceptor knows the decisions of slots 0 to 39',
+  },
+  { keys: 'top', text: 'column of an atomic broadcast; 42 means that all votes of the acceptor are in slots below 42' },
+  { keys: 'same order', text: 'a check of a broadcast: all learners print the same values in the same order' },
   {
     keys: 'only proposed',
-    text: 'a check of a broadcast: learners print only lines that a client submitted, and none twice',
+    text: 'a check of a broadcast: learners print only values that a client submitted, and none twice',
   },
   { keys: 'all learned', text: 'a check of a broadcast: every live learner printed all that was submitted' },
 ];
 
 const commandWordHelp: readonly HelpLine[] = [
   { keys: 'NODE, FROM, TO', text: 'nodes (a3 a4), a role (acceptors), or all' },
-  { keys: 'TYPE', text: 'one or more message types, such as "promise accept"' },
+  { keys: 'TYPE', text: 'a message type, such as "promise", or several with spaces between them' },
   {
     keys: 'burst',
-    text: 'lose messages in bursts; "burst 5% leave 25%": 5% chance per message that a burst starts, 25% that it ends',
+    text:
+      'lose many messages in a row. With "burst 5% leave 25%", each message has a 5% chance to start a burst, ' +
+      'and a 25% chance to end ("leave") it',
   },
-  { keys: 'load 100 64b 20%', text: 'each client keeps 100 operations pending, of 64 bytes each; 20% are reads' },
+  { keys: 'load 100 64b 20%', text: 'each client keeps 100 operations pending; each has 64 bytes, and 20% are reads' },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
   { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
   {
@@ -162,10 +169,15 @@ const commandWordHelp: readonly HelpLine[] = [
 ];
 
 const playWordHelp: readonly HelpLine[] = [
-  { keys: '1.Amy', text: "Amy's ballot in round 1; the higher round wins, and a tie goes to the friend listed later" },
+  {
+    keys: '1.Amy',
+    text:
+      "Amy's ballot in round 1; the higher round wins, and a tie goes to the friend who comes later in the list " +
+      'of friends',
+  },
   { keys: 'promised', text: 'the friend rejects all ballots below this one, even after a crash' },
   { keys: 'accepted', text: 'the last proposal that the friend voted for; the friend includes it in every promise' },
-  { keys: 'knows', text: 'the friend counted a quorum of votes, or was told the decision' },
+  { keys: 'knows', text: 'the friend knows the decision, from a quorum of votes or from another friend' },
   { keys: 'x z !', text: 'x: crashed; z: paused; !: lost its disk, so it neither votes nor proposes' },
   ...diagramHelp,
 ];

@@ -103,13 +103,13 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
     pageRow(
       'checked',
       checked.length === 0
-        ? `nothing: with the setting trace=${level}, the run records too little`
+        ? `no property, because the run records too little (the setting is trace=${level})`
         : checked.join(', '),
     ),
     pageRow(
       'not checked',
-      `${notChecked.join(', ')}. These checks need a more detailed recording (--set trace=steps), or are meant ` +
-        'for another application than the one that the replicas run.',
+      `${notChecked.join(', ')}. A check is skipped if it needs a more detailed recording ` +
+        '(--set trace=steps), or if it does not apply to the application that the replicas run.',
     ),
   ];
 }
@@ -143,7 +143,7 @@ function violationPage(facts: RunFacts, index: number): Page {
       pageRow('see it', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
       decreeOfViolation(violation, facts) !== null
-        ? [pageRow('decided', 'press y to see how the value was decided; if two were decided, it compares them')]
+        ? [pageRow('decided', 'press y to see how the value was decided, or to compare two decided values')]
         : []),
       ...(violationCount > violations.length
         ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more (no details were kept)`)]
@@ -283,7 +283,7 @@ function unknownSlotLines(slot: Slot, { slots }: RunFacts): readonly string[] {
     const where =
       slots.droppedSlots > 0
         ? 'no longer in memory; see the recording of the run'
-        : 'unknown: the slot was used before this dashboard attached';
+        : 'unknown: the slot was used before this dashboard connected';
     return [slotPageRow('state', `${where}`)];
   }
   return [
@@ -336,7 +336,7 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   if (word === 'proposed') return 'proposed, but nobody has accepted it yet';
   if (word === 'accepted') return 'accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)
-    return 'decided before this dashboard attached: a snapshot contains this slot';
+    return 'decided before this dashboard connected, and known only from a snapshot';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
@@ -355,7 +355,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
     ),
     ...(adoptedFrom === null
       ? []
-      : [slotPageRow('', `value from ballot ${formatBallotIn(facts, adoptedFrom)}, where it may have been chosen`)]),
+      : [slotPageRow('', `reuses the value of ballot ${formatBallotIn(facts, adoptedFrom)}, in case it was chosen`)]),
     ...valueLines(value, digest, facts),
   ];
 }
@@ -454,7 +454,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   return [
     branchOutcomeText(way, facts),
     '',
-    ...(shown.length === 0 ? ['No leader change, decision or fault since branching.'] : shown),
+    ...(shown.length === 0 ? ['No leader change, decision or fault since the runs split.'] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
   ];
 }

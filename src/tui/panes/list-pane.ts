@@ -145,8 +145,8 @@ export function emptyListReason(view: ListView, otherwise: string): string {
   const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
   if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
   if (onlyNode !== null) return `no ${items} is about ${onlyNode}; press o to show all nodes`;
-  if (level === 'warning') return `no ${items} is a warning or an error; press e to change what is shown`;
-  if (level === 'error') return `no ${items} is an error; press e to change what is shown`;
+  if (level === 'warning') return `no ${items}s with warnings or errors; press e to change what is shown`;
+  if (level === 'error') return `no ${items}s with errors; press e to change what is shown`;
   return otherwise;
 }
 

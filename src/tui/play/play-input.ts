@@ -41,9 +41,7 @@ export function parsePlayInput(
   if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
   if (inputLine.purpose === 'propose') {
     if (/ \w+=/.test(text))
-      return requestRejected(
-        'A later word with "=" would be read as an option, not as part of the film. Leave out the "=".',
-      );
+      return requestRejected('Only the first word of a film title may contain "=". Type the title without the "=".');
     return parsedCommands({
       type: 'play',
       command: `propose ${selectedPlayNodeName(playView, playState)} value=${text}`,

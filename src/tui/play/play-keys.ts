@@ -178,7 +178,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'y',
         hint: 'why',
-        label: 'show the promises and votes by which this film was chosen',
+        label: 'show the promises and votes that chose this film',
         effect: showCertificate,
         whyUnavailable: mayExplainChosenValue,
       },

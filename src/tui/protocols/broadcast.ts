@@ -195,8 +195,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, the acceptors without data are enough for a quorum. They could then ' +
-      'start from scratch and decide other values.',
+    'if one more acceptor loses its data, a quorum of acceptors will be empty. They could then start from ' +
+      'scratch and decide other values.',
   ),
 ];
 
@@ -205,17 +205,17 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'not counted: this acceptor is not on the list of members'
+      ? 'do not count, since this acceptor is not on the list of members'
       : member.disk === replica.diskId
-        ? 'counted: this acceptor is on the list of members'
-        : 'not counted: this acceptor restarted with a new disk';
+        ? 'count, since this acceptor is on the list of members'
+        : 'do not count, since this acceptor restarted with a new disk';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
     pageRow(
       'votes',
       configuration === null
-        ? 'not counted yet: a quorum of acceptors must first store the list of members'
+        ? 'do not count until a quorum of acceptors has stored who the members are'
         : membershipText,
     ),
     ...(configuration === null
@@ -236,7 +236,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       'top slot',
       replica.endSlot === null
         ? 'not reported yet'
-        : `${replica.endSlot}: nothing is accepted in this slot or a later one`,
+        : `all votes of this acceptor are in slots below ${replica.endSlot}`,
     ),
   ];
 }

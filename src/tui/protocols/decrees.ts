@@ -129,7 +129,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ),
       pageRow(
         'election',
-        node.isLeader ? 'won the election that comes before Paxos, so it told each node its role' : 'not the winner',
+        node.isLeader ? 'was elected to tell each node its role, before Paxos started' : 'not the winner',
       ),
       pageRow('disk', disk),
     ],

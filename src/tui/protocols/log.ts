@@ -303,7 +303,7 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
   const { app } = log.settings;
   if (operation === '') {
     const forms = operationUsage(app).join('; ');
-    return requestRejected(`Type an operation: ${forms}. 2+2 are the quorum sizes of phase 1 and phase 2.`);
+    return requestRejected(`Type an operation: ${forms}. "2+2" means quorums of 2 in phase 1 and 2 in phase 2.`);
   }
   if (operation.length > operationLengthMax) {
     return requestRejected(

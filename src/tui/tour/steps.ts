@@ -77,7 +77,7 @@ export const tourSteps: readonly TourStep[] = [
     name: 'ballot',
     setup: { type: 'play', commands: [friendsCommand] },
     task:
-      'Three friends choose a film, and you deliver every message. Amy wants to propose one. Press p, then ' +
+      'Three friends choose a film, and you deliver every message. Amy wants to propose a film. Press p, then ' +
       'Enter. What does she need before she may name her film?',
     explanation:
       'She needs a ballot that nobody else uses: 1.Amy, a round number plus her name. Each new attempt uses a higher ' +
@@ -118,8 +118,9 @@ export const tourSteps: readonly TourStep[] = [
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
-      'A friend needs two votes from the same ballot. Votes from different ballots do not add up. A learner simply ' +
-      "counts votes until it has a majority. Even a friend's own vote must first arrive as a message.",
+      'To learn the result, a friend needs a majority: two votes from the same ballot. Votes from different ' +
+      'ballots do not add up. Friends send their votes to themselves, too, and count them only when they ' +
+      'arrive.',
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -140,13 +141,13 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in 1.Ben, which is higher because ' +
-      'Ben is listed later. Select Cal (press 1, then G) and let him propose (p, then Enter). Let only Amy and Ben ' +
-      'promise. Which film must Cal propose?',
+      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in 1.Ben, which is higher: ' +
+      'Ben wins a tie against Amy. Select Cal (press 1, then G) and let him propose (p, then Enter). Let only ' +
+      'Amy and Ben promise. Which film must Cal propose?',
     explanation:
-      'Barbie. Of the films in the promises, only the one with the highest ballot can already be chosen. If a ' +
-      'majority had accepted Alien, one of them would have told Ben so in his phase 1, and Ben would have proposed ' +
-      'Alien instead of Barbie.',
+      'Barbie, the film with the highest ballot. For all Cal knows, Barbie is already chosen. Alien cannot have ' +
+      'won the lower ballot 1.Amy. Otherwise Ben would have heard of Alien in his phase 1, and would not have ' +
+      'proposed Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -166,11 +167,11 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'Here the friends skip phase 1: nobody asks for promises. The film Alien is chosen. Select Cal (press 1, then ' +
-      'G), let him propose (p, then Enter) and deliver his accept messages. What becomes of Alien?',
+      'Here the friends skip phase 1: nobody asks for promises. Alien is already chosen. Select Cal (press 1, ' +
+      'then G), let him propose (p, then Enter) and deliver his accept messages. What becomes of Alien?',
     explanation:
-      'Two films are chosen, and the friends go to different cinemas. Cal could not learn of Alien, ' +
-      'since he asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
+      'Two films are chosen, and the friends go to different cinemas. Cal never heard about Alien, since he ' +
+      'asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
   },
@@ -181,8 +182,8 @@ export const tourSteps: readonly TourStep[] = [
       'Amy has promised and voted, and is counting the votes for her film. Press X to crash her and r to restart ' +
       'her. Look at her row: what did she forget, and what does she remember?',
     explanation:
-      'She remembers her promise and the vote that she cast, since she wrote them to disk before she sent them. She ' +
-      'forgot only how many votes she had received, and can collect new ones in a new ballot.',
+      'She remembers her promise and her own vote, since she wrote them to disk before she sent them. She ' +
+      'forgot only her count of the votes for her film. She can collect votes again in a new ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
@@ -197,8 +198,9 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben chose the film Alien. Select Ben (press 1, then j), crash him (X) and restart him with an empty ' +
       'disk (R). Is he now allowed to vote with Cal for another film?',
     explanation:
-      'No, he no longer votes. Otherwise he would answer Cal as if he had never voted, and he and Cal could choose ' +
-      'another film. Paxos relies on what is on the disks. For more, press P and open the challenge break-promises.',
+      'No, Ben no longer votes. He has forgotten his vote for Alien. If he voted, he and Cal could choose a ' +
+      'second film. Paxos relies on what is on the disks. For more, press P and open the challenge ' +
+      'break-promises.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -322,8 +324,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   1: {
     quirk: 'forgets-promise',
     explanation:
-      'It is bug 1: promises are not written to disk. After a crash, a friend accepts a ballot in spite of an ' +
-      'earlier promise to reject it, and two films may be chosen.',
+      'It is bug 1: promises are not written to disk. After a crash, a friend forgets a promise and accepts a ' +
+      'lower ballot. Then two films may be chosen.',
   },
   2: {
     quirk: 'promise-omits-accepted',
@@ -334,9 +336,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'It is bug 3: friends accept a lower ballot that they promised to reject. Their promises are already sent, so ' +
-      'the proposer of the higher ballot never hears of this vote. Each of the two ballots can then get its own film ' +
-      'chosen.',
+      'It is bug 3: a friend promises a high ballot, and then still votes in a lower one. The promise could not ' +
+      'report this later vote. So the high ballot may carry another film, and both films may be chosen.',
   },
 };
 
@@ -417,8 +418,8 @@ export const logTourSteps: readonly TourStep[] = [
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
       'Another replica took a higher ballot, ran phase 1 once for all slots, and re-proposed what the promises ' +
-      'reported. So no chosen command is lost. To try another failure, press { to go back in time, and A to go on ' +
-      'from there. V compares both runs.',
+      'reported. So no chosen command is lost. To try another failure, go back in time ({) and start a second ' +
+      'run there (A). V compares the runs.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -438,13 +439,13 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It learns the log, but cannot vote ' +
-      'because it forgot its promises. To replace the old member r2 with the new, empty r2, type :members remove 2 ' +
-      'add 2',
+      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It copies the log, but cannot ' +
+      'vote because it forgot its promises. To remove r2 and add it again as a new member, type :members remove ' +
+      '2 add 2',
     explanation:
-      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. r2 ' +
-      'votes only from that slot on, as a new member. The promises that it forgot do not count in these slots, so it ' +
-      'cannot break them.',
+      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. ' +
+      'The new r2 votes only from that slot on. The old r2 has no say there, so its forgotten promises no ' +
+      'longer matter.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
