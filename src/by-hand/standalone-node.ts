@@ -212,7 +212,7 @@ async function openHostSocket(
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `, none of which is its address in the config file (${hosts[ownIndex]})` : '';
+  const whose = isStray ? `, although the config file puts this replica on ${hosts[ownIndex]}` : '';
   const all = `port ${socket.port} on all addresses of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
@@ -224,9 +224,9 @@ async function openHostSocket(
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
-    ? `to move replica ${own} to this host, which is not in the config file, first stop it on ${hosts[own]}`
-    : `the config file gives this host (${hosts[fitting]}) replica ${fitting}, ` +
-        `so use --id ${fitting} instead of --id ${own}`;
+    ? `this host is not in the config file. To move replica ${own} here, first stop it on ${hosts[own]}`
+    : `in the config file, this host (${hosts[fitting]}) is listed as replica ${fitting}. ` +
+        `Use --id ${fitting} instead of --id ${own}`;
 }
 
 /** Opens disk and chat log, and connects the worker to the socket. If they cannot be opened, the socket is closed. */

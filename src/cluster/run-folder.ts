@@ -316,7 +316,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the helper process that cleans up after paxos-tui has exited; if this program is killed, ${leftoverWarning}`,
+        `the clean-up process has exited unexpectedly. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

@@ -303,7 +303,7 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const why = "The course's test scripts stop only processes that have the config file's path in their command line";
+    const why = "The course's test scripts stop a process only if the config file's path is in its command line";
     this.#run.note('warning', `${name} leaves processes behind: ${truncateText(first, 80)}${more}. ${why}`);
   }
 
@@ -491,8 +491,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost: to forward them, paxos-tui must listen on the ` +
-          `same port as ${node.name}, and it could not. Install Perl, or Node.js 22.12 or later; either can do that`,
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui could not listen on the same ` +
+          `port as ${node.name}. To share a port, paxos-tui needs Perl, or Node.js 22.12 or later. Install one of them`,
       );
     }
     if (event.type === 'overflow') {
@@ -553,9 +553,10 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "the programs' multicast messages could reach other computers, since no isolated network can be created here " +
-  'and no route keeps them on this machine\n' +
-  'to add such a route, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1"; to run anyway, add --may-leave';
+  "the programs' multicast messages could reach other computers. " +
+  'paxos-tui normally prevents this with an isolated network, but cannot create one here\n' +
+  'to keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1"; ' +
+  'to run anyway, add --may-leave';
 
 /**
  * Returns a multicast address and ports that only this program uses. The ports must differ too, since some programs

@@ -172,7 +172,7 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          `the nodes give different answers: repeating the reads until they are stable for ${seconds} s`,
+          `the nodes give different answers: repeating the reads until the answers are stable for ${seconds} s`,
         );
       }
       before = texts;

@@ -30,7 +30,7 @@ const programExitedAnswer: MessageBody = { type: 'error', code: 13, text: 'the p
 const notRunningAnswer: MessageBody = {
   type: 'error',
   code: 1,
-  text: 'the program is not running, or has not answered init yet',
+  text: 'the program is not running, or has not answered the "init" message yet',
 };
 
 /** Whether the client made this answer up, because the program gave none. */

@@ -124,7 +124,7 @@ function handleRequest<Node extends ProgramNode>(
  */
 const noProgramText = (node: NodeId, layout: ClusterLayout): string =>
   allNodes(layout).includes(node)
-    ? `${labelOf(layout, node)} is a built-in client or service, so it has no process of its own`
+    ? `${labelOf(layout, node)} runs inside paxos-tui, so it has no process of its own`
     : unknownNodeText(node);
 
 function setFaults<Node extends ProgramNode>(

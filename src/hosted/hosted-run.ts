@@ -203,7 +203,7 @@ export class HostedRun {
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;
-    this.note('info', `${how}: from now on, the programs are allowed to exit`);
+    this.note('info', `${how}: from now on, it is not an error if a program exits`);
     this.#resolveFinished(atMs);
   }
 

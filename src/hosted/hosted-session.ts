@@ -220,7 +220,11 @@ class HostedSession {
     const { code, text } = answers[place] ?? {};
     const error = truncateText(stringifyExactJson({ code, text }) ?? '', invalidLineLengthMax);
     const name = this.#programs.nodes[place]?.name;
-    this.#run.note('warning', `${name} answered "topology" with the error ${error}: expected topology_ok`);
+    this.#run.note(
+      'warning',
+      `${name} answered the "topology" message (a list of each node's neighbours) with the error ${error}; ` +
+        'the expected reply is "topology_ok"',
+    );
     return null;
   }
 
@@ -258,7 +262,7 @@ class HostedSession {
       return { reason: `${bin} cannot be started: ${program.startFailure}`, problem: 'no such program' };
     const lastError = lastErrorText(program.output.lastErrorLine());
     if (first !== 'late') {
-      const advice = readFirstLine(command) === 'no line' ? `; ${missingShebangText}` : '';
+      const advice = readFirstLine(command) === 'no line' ? `. ${missingShebangText}` : '';
       const reason = `${node.name} ended ${exitText(first)} before it answered the "init" message${lastError}${advice}`;
       return { reason, problem: 'ended' };
     }
@@ -472,7 +476,7 @@ const messageStepInput = (from: NetworkParticipant, text: string) =>
   ({ type: 'message', from: from.node, message: { type: 'json', body: text } }) as const;
 
 const missingShebangText =
-  'the file does not begin with a line like #!/usr/bin/env python3, so it ran as a shell script';
+  'The file ran as a shell script, because it does not begin with a line like #!/usr/bin/env python3';
 
 /** Describes the output of a program that did not answer `init`, and the probable mistake. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {

@@ -194,8 +194,8 @@ export class Program {
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
     return (
-      `. Your environment variable ${flushVariable} makes Python flush automatically, ` +
-      'but paxos-tui does not pass it on, so use print(..., flush=True)'
+      '. In Python, use print(..., flush=True). ' +
+      `You have set ${flushVariable}, but paxos-tui does not pass this variable to the program`
     );
   }
 

@@ -55,7 +55,8 @@ export type ParsedSchedule =
   | { readonly ok: true; readonly setting: HuntSetting; readonly commands: readonly HuntCommand[] }
   | { readonly ok: false; readonly line: number; readonly reason: string };
 
-const stepForms = 'ask CLIENT->NODE JSON, deliver FROM->TO, lose FROM->TO, kill NODE, restart NODE, wait and read-all';
+const stepForms =
+  '"ask CLIENT->NODE JSON", "deliver FROM->TO", "lose FROM->TO", "kill NODE", "restart NODE", "wait" and "read-all"';
 
 /** Parses the commands of a schedule. Comments and the reactions of the programs are skipped. */
 export function parseSchedule(text: string): ParsedSchedule {

@@ -123,7 +123,7 @@ class PendingRequests {
   readonly #answers = new AnswerFinder({
     onAnswered: (id, result) => this.#take(id)?.resolve(result),
     onRefused: (id, reason) => this.#reject(id, reason, false),
-    onClientLost: (id) => this.#reject(id, 'the client that sent it has exited', true),
+    onClientLost: (id) => this.#reject(id, 'the client that sent this request has exited', true),
   });
 
   /** Whether the session can be ended: this client has sent a request, none is pending, and it can still send. */

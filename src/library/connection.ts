@@ -150,7 +150,7 @@ async function attachToOnly(
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
-  reason: 'cannot open a new decree: this cluster replicates a log, where each command gets the next slot by itself',
+  reason: 'cannot open a new decree: this cluster replicates a log, so each command gets the next slot automatically',
 });
 
 async function openLogClient(

@@ -88,7 +88,7 @@ function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']):
 
 const noInterfaceText =
   'this computer has no such network interface, or it is down; choose another one, or bring it up';
-const noRouteText = 'the interface has no route to that group';
+const noRouteText = 'the interface has no route to the multicast group';
 
 const errorReasons: { readonly [code: string]: string } = {
   EADDRINUSE: 'another program has exclusive use of this port',

@@ -57,7 +57,7 @@ export class PlayPage {
           () => this.#play(this.#chosenMessage?.deliverSameTypeCommand),
         ],
         ['D', 'drop all messages of this type', () => this.#play(this.#chosenMessage?.dropSameTypeCommand)],
-        ['p', 'propose a film as the selected friend', () => elementById('film').focus()],
+        ['p', 'make the selected friend propose a film', () => elementById('film').focus()],
         ['n', 'make the selected friend start a new ballot', () => this.#playFriend('ballot')],
         ['X', 'crash the selected friend', () => this.#playFriend('crash')],
         ['r', 'restart the selected friend, who remembers only what is on disk', () => this.#playFriend('restart')],

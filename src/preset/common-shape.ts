@@ -84,8 +84,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). The key "pace" sets the speed with the dashboard. If the ' +
-        'two differ, a fault that is planned for a fixed time may not happen at the same step of Paxos in both runs.',
+      'Speed of a run without the dashboard (--headless). The key "pace" sets the speed with the dashboard. ' +
+        'At a different speed, a fault that is planned for a fixed time may hit a different step of Paxos.',
     ),
     'full',
   ),

@@ -106,8 +106,8 @@ export function problemOfClients(shape: LogShape): Problem | null {
       return { path: [...path, 'lanes'], text: `expected at most ${operationsMax} operations, found ${operations}` };
     }
     if (!hasValidSessionEnd(client)) {
-      const reason = 'a client cannot send operations after it ends its session';
-      const text = `${endSessionCommand} may be sent only once, as the last operation of its list, since ${reason}`;
+      const reason = 'A client cannot send operations after it ends its session';
+      const text = `"${endSessionCommand}" may be sent only once, as the last operation of its list. ${reason}`;
       return { path: [...path, 'lanes'], text };
     }
   }

@@ -82,15 +82,15 @@ const clientShape = v.pipe(
     keys: v.optional(
       describe(
         v.array(singleLineShape('a word'), expectedMessage('a list of words')),
-        'A list of words, such as [A, B]. The client sends the operations under "lanes" once for each word, with ' +
-          '$key replaced by that word. So "get $key" becomes "get A" and "get B".',
+        'Keys to put in place of $key, such as [A, B]. The client sends its lists of operations (the setting ' +
+          '"lanes") once for each key. So "get $key" becomes "get A" and "get B".',
       ),
     ),
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'How many times the client sends each list of operations under "lanes". If an operation contains $number, ' +
-          'this becomes 1 the first time, 2 the second time, and so on.',
+        'How many times the client sends each of its lists of operations (the setting "lanes"). In an operation, ' +
+          '$number is replaced by 1 the first time, 2 the second time, and so on.',
       ),
     ),
     pause: v.optional(
@@ -105,7 +105,7 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" apply to the operations listed under "lanes", but this client has none',
+    'the settings "keys", "times" and "pause" need lists of operations; add these with the setting "lanes"',
   ),
 );
 
@@ -135,8 +135,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. A change of the members takes effect this many ' +
-        'slots after the slot in which it is decided.',
+      'How many slots the leader may work on at the same time. It also delays membership changes: with a ' +
+        'window of 10, a change that is decided in slot 5 takes effect in slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -182,8 +182,8 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are members from the start. They get the lowest ids, followed by the replicas ' +
-              'that join later, and then the clients.',
+            'Number of replicas that are members from the start. They get the lowest ids. The next ids go to ' +
+              'replicas that join later, and then to the clients.',
           ),
         ),
         joiners: v.optional(
@@ -205,8 +205,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Each client runs in its own process. It sends the operations that you list under "lanes", or random ones if ' +
-        'it has "load". With neither key, it sends what you type.',
+      'Each client runs in its own process. Use the setting "lanes" to give it lists of operations, or "load" ' +
+        'for random operations. Without either setting, the client sends what you type.',
     ),
     [],
   ),

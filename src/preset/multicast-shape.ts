@@ -45,14 +45,14 @@ const clientShape = sectionShape({
         expectedMessage(`a whole number from 0 to ${valuesMax}, or a list of values`),
       ),
       'What this client submits. Give a list of values, or say how many random numbers (from 0 to 32767) it submits. ' +
-        'Default: the key "values" outside of "clients".',
+        'If you leave this out, the setting "values" at the top level of the preset applies.',
     ),
   ),
   after: v.optional(durationShape(`How long the client waits before its first request. ${slowedDownNote}`), '0ms'),
 });
 
 const nodeCountShape = (role: string) =>
-  describe(wholeNumberShape(1, idInGroupMax), `Number of ${role}. Their ids begin with 1.`);
+  describe(wholeNumberShape(1, idInGroupMax), `Number of ${role}. They are numbered from 1.`);
 
 const addressPattern = /^(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}$/;
 const isMulticastAddress = (text: string): boolean => {

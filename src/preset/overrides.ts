@@ -41,7 +41,7 @@ function parseOverride(text: string): Override | string {
   const key = text.slice(0, Math.max(equals, 0)).trim();
   if (equals < 1 || key === '') return 'expected key=value, such as loss=20%';
   const path = parsePath(key);
-  if (path === null) return 'expected a key before "=", such as loss, nodes.acceptors or clients.0.value';
+  if (path === null) return 'expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value';
   const written = text.slice(equals + 1).trim();
   if (path.at(-1) === 'value') return { text, path, value: written === 'null' ? null : written };
   const document = parsePlainYaml(written);

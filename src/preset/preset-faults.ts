@@ -100,8 +100,8 @@ const lossBurstShape = sectionShape({
 
 export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
   sectionShape({
-    from: v.optional(nodeShape('Only messages from this node.')),
-    to: v.optional(nodeShape('Only messages to this node.')),
+    from: v.optional(nodeShape('Applies only to messages from this node.')),
+    to: v.optional(nodeShape('Applies only to messages to this node.')),
     types: v.optional(
       describe(
         v.array(
@@ -119,7 +119,10 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     reorder: v.optional(ratioShape('Probability that a message is overtaken by later messages on the same link.'), 0),
     burst: v.optional(
-      describe(lossBurstShape, 'Messages are lost in bursts, on each link separately (Gilbert-Elliott model).'),
+      describe(
+        lossBurstShape,
+        'Messages are lost in bursts. Each link enters and leaves a burst at random (the Gilbert-Elliott model).',
+      ),
     ),
     hold: v.optional(
       describe(
@@ -135,7 +138,7 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'A node, and the step at which it crashes.',
+    'A node, the moment at which it crashes, and the type of message that triggers the crash.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -149,16 +152,20 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'The moment of the crash. With before-send, the node crashes just before it sends a message. With the other ' +
-        'values, it receives a message and crashes before it replies: before it writes to its disk (before-persist), ' +
-        'during the write (torn-persist), or after it (after-persist). Set the type of the message with "on".',
+      'When the node crashes. "before-persist": it has received a message, but not yet written to its disk. ' +
+        '"torn-persist": in the middle of that write. "after-persist": after that write, but before it replies. ' +
+        '"before-send": just before it sends a message. The setting "on" gives the type of the message.',
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that the node has just received when it crashes (with before-send: is about to send).',
+      'Type of the message that triggers the crash. With "before-send", this is a message that the node is about to ' +
+        'send. Otherwise it is a message that the node has just received.',
     ),
     nth: v.optional(
-      describe(wholeNumberShape(1, 1_000_000), 'Which message of the type in "on" causes the crash: 1 is the first.'),
+      describe(
+        wholeNumberShape(1, 1_000_000),
+        'With 1, the first message of the given type triggers the crash; with 2, the second, and so on.',
+      ),
       1,
     ),
   });
@@ -275,7 +282,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Ends the fault "lie": the disk of this node works again, and stores the writes that it only claimed to store.',
+      'Ends the fault "lie": the disk of this node works again. ' +
+        'Earlier writes that are still in memory are now saved too.',
     ),
   ),
 });

@@ -26,7 +26,7 @@ function parseDuration(text: string): number | null {
 }
 
 /** Ends the help text of each time that the pace stretches. */
-export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time grows by the same factor.';
+export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time is stretched too.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {

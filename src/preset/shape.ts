@@ -29,8 +29,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first: 0 is the first proposer. After the last proposer, counting starts ' +
-        'again at the first.',
+      'The proposer that this client asks first: 0 is the first proposer. Larger numbers wrap around: with three ' +
+        'proposers, 3 means the first one again.',
     ),
     0,
   ),

@@ -72,7 +72,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   if (half !== undefined)
     return refuse(
       offsetOf(half),
-      'the text is not valid Unicode: it has only one half of a character that needs two \\u codes',
+      'the text is not valid Unicode: a \\u code from D800 to DFFF must be part of a pair. Type the character itself',
     );
   const [alias] = aliases;
   if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);

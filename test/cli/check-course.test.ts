@@ -105,7 +105,7 @@ describe('check refuses with one sentence', () => {
       "--proposed and --acceptors need the learners' files too: list them after --course, as in --course learn1 learn2",
     ],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
-    [['--course', folder, '--proposed', prop1], 'is a folder, expected a file with one value in each line'],
+    [['--course', folder, '--proposed', prop1], 'this is a folder; expected a file with one value in each line'],
     [
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
       'learn1: given twice; expected one file for each client',

@@ -76,7 +76,7 @@ describe('a recording', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided, by decree: 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/\n\nreplay: this version reproduced \d+ steps of the recording\n\nsafety/);
+    expect(stdout).toMatch(/\n\nreplay: this version of paxos-tui reproduced \d+ steps of the recording\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 
@@ -85,7 +85,7 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(/^replay: the first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\); /m);
+    expect(stdout).toMatch(/^replay: the first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\. /m);
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
@@ -153,7 +153,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: the first difference .*; this version of paxos-tui wrote the recording, so/m);
+    expect(stdout).toMatch(/^replay: the first difference .*\. The same version of paxos-tui wrote the recording, so/m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
@@ -164,6 +164,8 @@ describe('a recording with one harmless fact changed', () => {
     await change(false);
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^replay: the first difference .*; another version of paxos-tui wrote the recording$/m);
+    expect(stdout).toMatch(
+      /^replay: the first difference .*\. Another version of paxos-tui wrote the recording, which .*difference$/m,
+    );
   });
 });

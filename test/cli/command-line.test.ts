@@ -32,7 +32,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 --headless --pace quick', '--pace quick: expected one of slow, normal, fast, full; see --help'],
   ['run2 --headless --seed -1', '--seed -1: expected a whole number from 0 to 4294967295; see --help'],
   ['run2 --headless --record ./none/x.ndjson', `--record ./none/x.ndjson: there is no folder ${path.resolve('none')}`],
-  ['run2 --headless --record .', '--record needs a file, but "." is a folder or a special file'],
+  ['run2 --headless --record .', '--record needs a file, but "." is a folder, a device, a pipe or a socket'],
   [
     'replicas --headless --set clients=[{}]',
     'replicas: its clients wait for you to type a command, but this run has no dashboard; ' +

@@ -159,7 +159,7 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the expectation could not be checked: the end of the recording is missing; up to that point, 0 of \d+ live learners and clients know/m,
+      /^the preset's expected outcome could not be checked: the end of the recording is missing; up to that point, 0 of \d+ live learners and clients know/m,
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);
@@ -187,7 +187,7 @@ describe('recordings', () => {
     const later = write('later.ndjson', [{ ...first, version: 2 } as TraceRecord, ...rest]);
     const { code, stderr } = await runHere('replay', later, '--headless');
     expect(code).toBe(2);
-    expect(stderr).toMatch(/is a recording of version 2/);
+    expect(stderr).toMatch(/uses version 2 of the recording format/);
   });
 
   function write(name: string, records: readonly TraceRecord[]): string {

@@ -157,10 +157,10 @@ test.skipIf(bridge === null || !isLong)(
     };
     expect(await refused(0, 3)).toBe(
       'paxos-tui: replica 0 is already running on one; ' +
-        'to move replica 0 to this host, which is not in the config file, first stop it on one\n',
+        'this host is not in the config file. To move replica 0 here, first stop it on one\n',
     );
     expect(await refused(0, 1)).toMatch(
-      / it is in use; the config file gives this host \(two\) replica 1, so use --id 1 instead of --id 0\n$/,
+      / it is in use; in the config file, this host \(two\) is listed as replica 1\. Use --id 1 instead of --id 0\n$/,
     );
 
     // While replica 0 is down, another host starts with its id. Then the original replica restarts.
@@ -168,7 +168,7 @@ test.skipIf(bridge === null || !isLong)(
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(
-      /on all addresses of this host \(10\.77\.0\.4\), none of which is its address in the config file \(one\);/,
+      /on all addresses of this host \(10\.77\.0\.4\), although the config file puts this replica on one;/,
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
@@ -258,8 +258,8 @@ test.each([
   [
     'compose',
     '10.0.0.1 10000',
-    'CONFIG: Docker Compose uses each host as the name of a service, so every replica needs its own host name ' +
-      'without dots, such as r0. The file has "10.0.0.1"',
+    'CONFIG: every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
+      'services after the hosts. The file has "10.0.0.1"',
   ],
   [
     'kubernetes',

@@ -114,7 +114,7 @@ test.each([
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
   expect(stdout).toContain(
-    `\ndecided values are not listed: that needs every step to be recorded (--set trace=steps, not ${trace})\n`,
+    `\ndecided values are not listed: this recording has only trace=${trace}; record again with --set trace=steps\n`,
   );
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
@@ -227,7 +227,10 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       '--width 59: expected a whole number from 60 to 9999; see --help',
     ],
     [['export', decided, '--as', 'svg', '--from', '9s'], '--from 9s: the recording ends earlier, at 0.014 s'],
-    [['export', decided, '--as', 'svg', '--from', '9ms', '--to', '8ms'], '--to 8ms: expected a time after --from 9ms'],
+    [
+      ['export', decided, '--as', 'svg', '--from', '9ms', '--to', '8ms'],
+      '--to 8ms: this must not be earlier than --from 9ms',
+    ],
     [
       ['export', decided, '--as', 'svg', '--node', 'p9'],
       '--node p9: there is no such node; choose from p0, p1, a2, a3, a4, l5 and c6',

@@ -108,9 +108,8 @@ describe('membership and leadership', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica has a new disk: it learns decisions, but cannot vote until ' +
-        'a client sends "members add 0 remove 0", ' +
-        'which adds it with the new disk and removes the member with the old disk',
+      'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
+        'To replace its old membership with a new one, type "members add 0 remove 0" in a client',
     );
   });
 

@@ -68,7 +68,7 @@ describe('requests to the whole cluster', () => {
       'planned by the preset: kill a1 at 10 ms',
       'planned by the preset: restart a1 at 20 ms',
       'planned by the preset: resume a2 at 40 ms',
-      'an action planned by the preset failed (resume a2 at 40 ms): a2 is not paused',
+      "the preset's plan (resume a2 at 40 ms) could not be carried out: a2 is not paused",
     ]);
   });
 });

@@ -77,8 +77,10 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
 
 test.concurrent('a refused topology and an ignored option are named once', async () => {
   const { stdout, stderr } = await host('misfit.mjs', 'broadcast', '--rate', '0', '--key-count', '3');
-  expect(stdout.match(/n0 answered "topology" with the error .*topology is unknown here/g)).toHaveLength(1);
-  expect(stderr).toContain('--key-count is ignored: it applies only to -w kafka or txn-*');
+  expect(stdout.match(/n0 answered the "topology" message .* with the error .*topology is unknown here/g)).toHaveLength(
+    1,
+  );
+  expect(stderr).toContain('--key-count is ignored: it applies only if the workload (-w) is kafka or txn-*');
 });
 
 test.concurrent('a run without requests passes', async () => {
@@ -158,7 +160,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing: a program must flush .*\. Your environment variable PYTHONUNBUFFERED .* does not pass it on/,
+        /printed nothing: a program must flush .*\. You have set PYTHONUNBUFFERED, .* does not pass this variable/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
@@ -220,7 +222,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /every run will reuse .+, so values from earlier runs .*; use a relative path/,
+      /every run will reuse .+, so values from earlier runs .*\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

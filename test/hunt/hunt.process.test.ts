@@ -111,7 +111,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(program.stderr()).toMatch(/stopped removing steps from the failing run early, .*\n.* seed 3 /);
+  expect(program.stderr()).toMatch(/a shorter failing run may exist: the search for one stopped early\n.* seed 3 /);
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });

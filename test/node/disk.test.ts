@@ -9,7 +9,7 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedSince = 'is damaged or missing (not just cut short by a crash, since ';
+const damagedSince = 'is damaged or missing. A crash only damages an unfinished write, but ';
 
 let folder: string;
 let file: string;
@@ -176,7 +176,7 @@ describe('damage before the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: write number 1 ${damagedSince}more data was written after it)`,
+      `${file}: offset ${first}: write number 1 ${damagedSince}more data was written after this one`,
     );
   });
 
@@ -184,12 +184,15 @@ describe('damage before the last batch', () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing = `offset ${first}: write number 1 ${damagedSince}write number 2 at offset ${first} is intact)`;
+    const missing =
+      `offset ${first}: write number 1 ${damagedSince}` + `an intact write (number 2) was found at offset ${first}`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
-    const foreign = `offset ${identity}: write number 0 ${damagedSince}write number 0 at offset ${identity} is intact)`;
+    const foreign =
+      `offset ${identity}: write number 0 ${damagedSince}` +
+      `an intact write (number 0) was found at offset ${identity}`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -209,7 +212,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = `${damagedSince}it was synced to disk)`;
+  const durable = `${damagedSince}this one had been synced to disk`;
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();

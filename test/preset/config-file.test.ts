@@ -131,7 +131,7 @@ describe('a mistake is reported in one sentence with its line number', () => {
       ok: false,
       reason:
         'config.txt:2: replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" ' +
-        'and add --key FILE. Without a key, expected localhost or 127.0.0.1, found "example.org"',
+        'and add --key FILE. Without a key, the host must be localhost or 127.0.0.1, found "example.org"',
     });
     const withKey = (hosts: string) =>
       written(hosts, (file) =>
@@ -140,11 +140,14 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await withKey(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: expected an address that all hosts can reach: ' +
-        'localhost in line 1 means a different machine on each host',
+        'config.txt:2: the file mixes local and remote addresses. ' +
+        'Replace localhost in line 1 with an address that all hosts can reach',
     });
     for (const [host, reason] of [
-      ['127.0.1.1', 'expected an address that all hosts can reach: 127.0.1.1 means a different machine on each host'],
+      [
+        '127.0.1.1',
+        'the file mixes local and remote addresses. Replace 127.0.1.1 with an address that all hosts can reach',
+      ],
       ['0.0.0.0', 'expected the address by which other hosts reach this replica, found 0.0.0.0'],
     ]) {
       const strange = `example.net 1\n${host} 1\nexample.org 1\n`;

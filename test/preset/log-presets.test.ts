@@ -154,8 +154,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: the settings "keys", "times" and "pause" apply to the operations listed under "lanes", ' +
-      'but this client has none',
+    'clients[0]: the settings "keys", "times" and "pause" need lists of operations; ' +
+      'add these with the setting "lanes"',
   ],
   [
     'an empty lane',
@@ -175,14 +175,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: end-session may be sent only once, as the last operation of its list, since ' +
-      'a client cannot send operations after it ends its session',
+    'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
+      'A client cannot send operations after it ends its session',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: end-session may be sent only once, as the last operation of its list, since ' +
-      'a client cannot send operations after it ends its session',
+    'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
+      'A client cannot send operations after it ends its session',
   ],
   [
     'too many operations',

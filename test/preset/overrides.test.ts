@@ -73,8 +73,11 @@ const refusals: readonly [override: string, reason: string][] = [
   ['expect.within=61m', '--set expect.within=61m: expect.within: expected a duration of at most an hour, found "61m"'],
   ['loss', '--set loss: expected key=value, such as loss=20%'],
   ['=3', '--set =3: expected key=value, such as loss=20%'],
-  ['a b=2', '--set a b=2: expected a key before "=", such as loss, nodes.acceptors or clients.0.value'],
-  ['__proto__.x=1', '--set __proto__.x=1: expected a key before "=", such as loss, nodes.acceptors or clients.0.value'],
+  ['a b=2', '--set a b=2: expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value'],
+  [
+    '__proto__.x=1',
+    '--set __proto__.x=1: expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value',
+  ],
   ['rules=[{', '--set rules=[{: the value after "=" is not valid YAML'],
   ['clients[3].value=x', '--set clients[3].value=x: clients[3]: expected an index from 0 to 2, found 3'],
   [

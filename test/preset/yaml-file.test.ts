@@ -185,7 +185,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a lone surrogate',
     'Something',
     '"\\ud800 x"',
-    '2: the text is not valid Unicode: it has only one half of a character that needs two \\u codes',
+    '2: the text is not valid Unicode: a \\u code from D800 to DFFF must be part of a pair. Type the character itself',
   ],
   ['a tab', '  ports: 21000', '\tports: 21000', '10: this is not valid YAML: Tabs are not allowed as indentation'],
   [

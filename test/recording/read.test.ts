@@ -92,7 +92,7 @@ describe('an invalid recording is refused in one sentence', () => {
     [
       'a later version',
       lines[0]?.replace('"version":1', '"version":2').replace('"program"', '"unheard-of"'),
-      'FILE: is a recording of version 2, and this program reads up to version 1',
+      'FILE uses version 2 of the recording format, but this program only reads up to version 1',
     ],
     [
       'a damaged line in the middle',

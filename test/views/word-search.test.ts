@@ -202,7 +202,7 @@ test.each([
   ['does anyone use this in real life', 'Is Paxos used anywhere?'],
   ['who takes part and what job does each have', 'What do proposers, acceptors and learners do?'],
   ['two computers suggest different things at once', 'Two proposers want different values. Who wins?'],
-  ['how do I start', 'Ten minutes: what Paxos promises'],
+  ['how do I start', 'Ten minutes: what Paxos guarantees'],
   [
     'how is this different from postgres primary and replica',
     'How does it differ from a Postgres primary and replica?',

@@ -46,7 +46,7 @@ export function addClientCommand(
 ): void {
   program
     .command('client')
-    .description('send requests from the keyboard or a pipe to replicas that were started by hand')
+    .description('send requests (typed or piped in) to replicas that were started by hand')
     .option('--config <file>', 'file with a line "host port" for each replica')
     .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
     .option(

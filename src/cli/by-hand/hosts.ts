@@ -54,8 +54,8 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const odd = hosts.find((host) => isIpAddress(host) || host.includes('.'));
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
     return (
-      'Docker Compose uses each host as the name of a service, so every replica needs its own host name ' +
-      `without dots, such as r0. The file has "${odd ?? hosts[0]}"`
+      'every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
+      `services after the hosts. The file has "${odd ?? hosts[0]}"`
     );
   },
   kubernetes({ hosts }) {
@@ -88,7 +88,7 @@ function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   const all = shellQuoted([...new Set(hosts)]);
   const own = shellQuoted(['--config', names[0], '--key', names[1], '--app', app]);
   return `#!/bin/sh
-# Starts each replica in ${names[0]} and prints its address. Every host needs paxos-tui. To stop replica 0:
+# Starts each replica listed in ${names[0]} and prints its address. Every host needs paxos-tui. To stop replica 0:
 #   ssh HOST 'kill $(cat paxos-tui-cluster/replica0.pid)'
 ${clientHint('paxos-tui', configFile, keyFile)}
 set -e
@@ -105,7 +105,7 @@ if ! command -v paxos-tui > /dev/null; then
   echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it with npm install -g" >&2
   exit 1
 fi
-# Empty the log first, or the loop below could find the line of an earlier start.
+# Empty the log first, or the loop below could find an old "listens on" line.
 : > "replica$1.log"
 nohup paxos-tui replica --id "$1" ${own} > "replica$1.log" 2>&1 < /dev/null &
 until grep 'listens on' "replica$1.log"; do

@@ -79,7 +79,7 @@ export function addHostsCommands(
 ): void {
   program
     .command('key')
-    .description('create the key file that replicas and clients on several hosts share')
+    .description('create a shared key file for replicas and clients on several hosts')
     .argument('<file>', 'path of the new file')
     .action(async (file: string) => {
       const { createKeyFile } = await import('./key.js');

@@ -168,9 +168,9 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
         `${message}. The replica may have lost promises that it made, so it must not vote again as the same member. ` +
-        `To bring it back as a new member, run "${move}", start the replica again, ` +
-        `and type "members add ${id} remove ${id}" in a client. ` +
-        `That command adds replica ${id} with its new disk, and removes the member with the old disk`
+        `To bring it back with a new disk, run "${move}" and start the replica again. ` +
+        'The cluster treats a replica with a new disk as a new member. ' +
+        `To replace the old member with the new one, type "members add ${id} remove ${id}" in a client`
       );
     }
     case 'other version':
@@ -332,9 +332,10 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const command = isKnown ? `members add ${self} remove ${self}` : `members add ${self}`;
-  const meaning = isKnown ? ', which adds it with the new disk and removes the member with the old disk' : '';
+  const purpose = isKnown ? 'To replace its old membership with a new one' : 'To make it a member';
   return [
-    `this replica has a new disk: it learns decisions, but cannot vote until a client sends "${command}"${meaning}`,
+    'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
+      `${purpose}, type "${command}" in a client`,
   ];
 }
 
@@ -376,8 +377,8 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
 
 /** Explains `historyLine`, whose format is that of the "message log" (docs/your-files.md). */
 const historyLineLegend =
-  'each EXECUTION HISTORY line below gives the number of executed slots and a hash of their commands; ' +
-  'replicas that agree print the same hash for the same number';
+  'each EXECUTION HISTORY line below shows how many slots were executed (SEQ NUM) and a hash of their commands; ' +
+  'replicas that agree print the same hash for the same number of slots';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

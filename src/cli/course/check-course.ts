@@ -64,7 +64,7 @@ function findDuplicate(names: readonly string[]): string | null {
 async function unreadableReason(name: string): Promise<string | null> {
   try {
     const found = await stat(name);
-    if (found.isDirectory()) return 'is a folder, expected a file with one value in each line';
+    if (found.isDirectory()) return 'this is a folder; expected a file with one value in each line';
     return found.size > constants.MAX_STRING_LENGTH ? `is too large: ${found.size} bytes` : null;
   } catch (error) {
     const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';

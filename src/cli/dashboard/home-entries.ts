@@ -20,17 +20,17 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'The next proposer learns of this value, and must propose it again.',
+    who: 'The next proposer learns of the chosen value, and must propose it again.',
   },
   {
     scenario: 'case-2',
     title: 'Case 2: one of five nodes accepted a value',
-    who: 'The next proposer hears of this value and cannot tell that it is not chosen. So it must propose it again.',
+    who: 'The next proposer hears of the accepted value. That value might be chosen, so it must be proposed again.',
   },
   {
     scenario: 'case-3',
     title: 'Case 3: the promises report no value',
-    who: 'No acceptor in its quorum has accepted a value, so this proposer may propose its own value.',
+    who: 'The next proposer may propose its own value, since no acceptor in its quorum has accepted one.',
   },
 ] as const;
 
@@ -64,7 +64,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Learn',
       group: '',
       name: '',
-      title: 'Ten minutes: what Paxos promises',
+      title: 'Ten minutes: what Paxos guarantees',
       words: 'tutorial, introduction, how do I start, run it on my laptop, show me how it works, see it in action',
       teaches: [
         'Small tasks with a short explanation after each: what a ballot is for, why a majority is enough, and what ' +
@@ -102,7 +102,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lessons.map(({ name, title, teaches }) => ({
       section: 'Learn' as const,
-      group: 'with real processes, best in this order',
+      group: 'with real processes; start at the top',
       name,
       title,
       teaches: [teaches],
@@ -167,7 +167,7 @@ export async function loadAllEntries(
     listSavedRecordings(process.cwd()),
   ]);
   const galleries = [
-    { group: 'single decrees with a broken rule', exhibits: brokenSingleDecreeVersions },
+    { group: 'single-decree Paxos with a broken rule', exhibits: brokenSingleDecreeVersions },
     { group: 'logs with a broken rule', exhibits: brokenLogVersions },
     { group: 'atomic broadcasts with a broken rule', exhibits: brokenBroadcastVersions },
   ];

@@ -27,12 +27,12 @@ In the table of results:
   FAILED    values were not learned in time
   WRONG     safety was violated; for example, learners disagree on the order,
             or a value was learned twice or without a quorum
-  too busy  there is no verdict, because other software kept this machine busy
-            each time the test failed
+  too busy  no verdict: the test failed, but only while other software kept
+            this machine busy
 
-With -w or --bin, you grade another kind of submission: one program that is
-started once per node, as with "paxos-tui host". The test "calm" has no faults,
-and each of the other tests injects one kind of fault:
+A submission can also be a single program, which is started once per node (see
+"paxos-tui host --help"). Grade it with -w (the workload) or --bin. The test
+"calm" then has no faults. Each other test injects one kind of fault:
 
   delay, loss, partition, pause, kill
 
@@ -83,7 +83,7 @@ export function addGradeCommand(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
     )
-    .option('--may-leave', "let the programs' messages leave this machine if no isolated network can be created")
+    .option('--may-leave', 'run even if no isolated network can be created; messages may then reach other computers')
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

@@ -268,7 +268,7 @@ export async function runWithRetries({
 
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
-  const reason = `other software kept this machine busy for ${busy} of ${all} s: ${attempt.reason}`;
+  const reason = `it failed while other software kept this machine busy for ${busy} of ${all} s: ${attempt.reason}`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -13,6 +13,7 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError, printNotice } from '../say.js';
 
 const helpText = `
+Writing a program:
 The program is started once for each node. It reads messages from standard input
 and writes messages to standard output, one JSON object per line:
 
@@ -22,20 +23,24 @@ It must flush its output after each line. Standard error is for its log. The
 first message is {"type": "init", "node_id": "n1", "node_ids": [...]}; the
 program answers it with init_ok.
 
-Nodes can also send requests to built-in services: the key-value stores lin-kv
-(linearizable), seq-kv (sequentially consistent) and lww-kv (last write wins),
-and lin-tso, which hands out increasing timestamps.
+Nodes can also send requests to these built-in services:
+  lin-kv   a linearizable key-value store
+  seq-kv   a sequentially consistent key-value store
+  lww-kv   a key-value store in which the last write wins
+  lin-tso  a source of increasing timestamps
 
+During a run:
 Latency and loss apply between nodes, not between a node and its clients. Each
 node runs in its own folder, and its files survive a restart.
 
 Without a dashboard only warnings and the verdict are printed. --log-level info
 also prints the logs of the nodes. A recording always includes these logs.
 
---course takes a folder for the atomic broadcast course, with acceptor.sh,
-proposer.sh, learner.sh and client.sh, or with src/main.py (2025 edition). The
-programs are started the same way as in the course's test harness. With
---course, latency, loss and cut links apply between any two programs.
+Testing a course project:
+--course runs a project from a university course on atomic broadcast. Its folder
+must contain acceptor.sh, proposer.sh, learner.sh and client.sh, or src/main.py
+(2025 edition). The programs are started as in the course's test harness.
+Latency, loss and cut links then apply between any two programs.
 
 Examples:
   paxos-tui host --course ./MyPaxos
@@ -45,8 +50,9 @@ Examples:
 
 Exit codes:
   0 all properties hold, and the nodes answer   1 a property is violated
-  2 bad usage, or the program does not exist    4 the verdict is unknown
+  2 bad usage, or the program does not exist
   3 a node did not start, exited by itself or stopped answering
+  4 the verdict is unknown
 `;
 
 type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
@@ -170,7 +176,7 @@ export function addHostCommand(
     .option('--test-count <n>', 'ignored: this command always runs one test')
     .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
-    .option('--course <folder>', 'run the atomic broadcast programs in this folder, instead of --bin')
+    .option('--course <folder>', 'run the atomic broadcast programs from this folder, instead of --bin')
     .option(
       '--config <file>',
       'with --course: config file with the multicast addresses (default: paxos.conf in that folder, or in its parent)',
@@ -186,15 +192,10 @@ export function addHostCommand(
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )
-    .option(
-      '--settle <seconds>',
-      'with --course: delay between starting the proposers and the clients',
-      parseSeconds,
-      2,
-    )
+    .option('--settle <seconds>', 'with --course: how long after the proposers the clients start', parseSeconds, 2)
     .option(
       '--may-leave',
-      "with --course: let the programs' messages leave this machine if no isolated network can be created",
+      'with --course: run even if no isolated network can be created; messages may then reach other computers',
     )
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {
@@ -209,7 +210,7 @@ export function addHostCommand(
       if (own.testCount !== undefined) printNotice('--test-count is ignored: this command always runs one test');
       for (const [name, workloads] of Object.entries(workloadsByOption)) {
         if (isGiven(name) && !workloads.some((each) => own.workload.startsWith(each.replace('*', ''))))
-          printNotice(`${flagOf(name)} is ignored: it applies only to -w ${workloads.join(' or ')}`);
+          printNotice(`${flagOf(name)} is ignored: it applies only if the workload (-w) is ${workloads.join(' or ')}`);
       }
       const options = { ...program.opts<RunOptions>(), ...logLevelOf(own, program) };
       if (own.course !== undefined) {

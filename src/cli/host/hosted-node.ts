@@ -252,8 +252,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `every run will reuse ${disk}, so values from earlier runs would look like violations; ` +
-        'use a relative path, since "paxos-tui host" starts each run in a new folder',
+      `every run will reuse ${disk}, so values from earlier runs would look like violations. ` +
+        'Use a relative path instead: "paxos-tui host" then gives each run new disks, in a new folder',
     );
   }
   return exitCodes.success;

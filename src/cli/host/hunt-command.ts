@@ -47,7 +47,7 @@ export function addHuntCommand(
     .addOption(createConsistencyOption())
     .option(
       '--time-limit <seconds>',
-      'how long to search. If a run fails, hunt spends up to this long again (at least 60 s) to shorten it',
+      'how long to search. Shortening a failing run has a separate limit of the same length, but at least 60 s',
       parseSeconds,
       60,
     )

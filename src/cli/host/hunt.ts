@@ -122,9 +122,8 @@ async function search(
   const tried = `${formatQuantity(scheduleCount, 'schedule')} tried, seed ${seed} (repeat with --seed ${seed})`;
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
-    const when = signal === null ? `after ${shorteningLimitS} s (a higher --time-limit allows more)` : 'early';
-    if (shrunk === null)
-      printNotice(`stopped removing steps from the failing run ${when}, so a shorter one may exist\n${tried}`);
+    const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
+    if (shrunk === null) printNotice(`a shorter failing run may exist: the search for one stopped ${when}\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {

@@ -26,8 +26,8 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'with a question number: show what goes wrong if the nodes break the rule of Paxos behind the answer; if there ' +
-        'are several rules, add the number of one (default: 1)',
+      'with a question number: show what goes wrong if the nodes break a rule of Paxos that the answer relies on. ' +
+        'If the answer has several rules, "--without-rule 2" breaks the second (default: the first)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

@@ -20,10 +20,10 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => `"${topic}"`))]);
     return exitWithUsageError(
-      `no question matches: ${typed}\nthe topics are ${topics}; run "paxos-tui ask" to list all questions`,
+      `no question matches "${typed}"; run "paxos-tui ask" to list all questions\nthe topics are ${topics}`,
     );
   }
-  if (!fits) printNotice(`no question matches exactly: ${typed}\nthe closest questions are:`);
+  if (!fits) printNotice(`no question matches "${typed}" exactly; the closest questions are:`);
   if (options.json === true) {
     const told = found.map(({ number, topic, question, answer }) => ({ number, topic, question, answer }));
     process.stdout.write(`${JSON.stringify(told)}\n`);

@@ -44,7 +44,7 @@ export function addPlayCommand(
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
     .addOption(new Option('--as <format>', 'write a web page to play in a browser').choices(['html']))
-    .option('--out <file>', 'file for the web page that --as html writes')
+    .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)
     .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo, if you give no scenario', parseNames)

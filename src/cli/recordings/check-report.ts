@@ -134,29 +134,32 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const rest =
     skipped === 0
       ? ''
-      : `; skipped ${formatQuantity(skipped, 'step')}, since a gap in the recording leaves a node's state unknown`;
+      : `. It skipped ${formatQuantity(skipped, 'step')}, since a gap in the recording leaves a node's state unknown`;
   if (difference === null) {
-    return [`replay: this version reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
+    return [`replay: this version of paxos-tui reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   return [
-    `replay: the first difference from the recording is a step of ${node} at ${(atMs / 1000).toFixed(3)} s ` +
-      `(in the file, its line has "incarnation":${incarnation} and "sequence":${sequence}); ` +
-      (isSame ? coreMismatchText : 'another version of paxos-tui wrote the recording'),
+    `replay: the first difference from the recording is a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
+      `To find that step in the file, look for "incarnation":${incarnation} and "sequence":${sequence}. ` +
+      (isSame
+        ? coreMismatchText
+        : 'Another version of paxos-tui wrote the recording, which may explain the difference'),
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? ['(this version of paxos-tui cannot take this step)']).map((line) => `  + ${line}`),
   ];
 }
 
 const coreMismatchText =
-  'this version of paxos-tui wrote the recording, so either the file was edited or the run is not reproducible';
+  'The same version of paxos-tui wrote the recording, so the steps should match. ' +
+  'Either the file was edited, or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);
 
 function decidedValuesText({ decided, properties, trace }: CheckReport): string {
   if (trace !== 'steps') {
-    return `decided values are not listed: that needs every step to be recorded (--set trace=steps, not ${trace})`;
+    return `decided values are not listed: this recording has only trace=${trace}; record again with --set trace=steps`;
   }
   if (decided.length === 0) return 'nothing was decided';
   const isOfLog = properties.some(({ property }) => property === 'total-order');

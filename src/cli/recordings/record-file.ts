@@ -20,7 +20,7 @@ export function whyNotWritable(option: string, file: string | undefined): string
   if (folderStats?.isDirectory() !== true) return `${option} ${file}: there is no folder ${folder}`;
   const fileStats = statSync(file, { throwIfNoEntry: false });
   if (fileStats !== undefined && !fileStats.isFile())
-    return `${option} needs a file, but "${file}" is a folder or a special file`;
+    return `${option} needs a file, but "${file}" is a folder, a device, a pipe or a socket`;
   try {
     accessSync(folder, constants.W_OK);
     if (fileStats !== undefined) accessSync(file, constants.W_OK);

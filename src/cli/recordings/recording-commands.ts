@@ -42,14 +42,14 @@ It makes the three checks of a university course on atomic broadcast:
 It also checks that each value is learned exactly as often as it was proposed,
 and that no file ends in the middle of a line.
 
-If --acceptors says that too few acceptors ran for a quorum, the learners' files
-must be empty. Check 3 then fails, but this does not count as an error.
+Without a quorum of acceptors (see --acceptors), nothing may be learned. The
+learners' files must then be empty, so check 3 is expected to fail.
 
 Exit codes:
   0 every property holds   1 a property is violated, or a check failed
   2 bad usage or input     4 unknown: records are missing
-  5 the recording claims to be from this version, but replaying its inputs
-    gives different steps
+  5 a replay of the run differs from the recording, although the same version
+    of paxos-tui recorded it
 `;
 
 const whyHelpText = `

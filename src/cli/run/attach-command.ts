@@ -9,7 +9,7 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 
 const helpText = `
-Without an argument, the dashboard connects to your running cluster; if you have
+Without an argument, the dashboard connects to your running cluster. If you have
 several, they are listed. To connect to a specific cluster, give the address
 that its dashboard shows.
 

@@ -54,8 +54,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
-export const notCheckedReason =
-  'the recording has too little detail, or the check does not work with the application that the replicas run';
+export const notCheckedReason = "the recording has too little detail, or the check does not support the replicas' app";
 
 /**
  * Formats a check in the words of the course's own script, which knows only OK and Failed. An undecided check is shown
@@ -66,7 +65,7 @@ function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
 }
 
 function expectationText({ state, text }: RunResult['expectation']): string {
-  if (state === 'unknown') return `the expectation could not be checked: ${text}`;
+  if (state === 'unknown') return `the preset's expected outcome could not be checked: ${text}`;
   return `the expectation ${state === 'held' ? 'held' : 'does not hold'}: ${text}`;
 }
 

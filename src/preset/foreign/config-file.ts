@@ -101,7 +101,7 @@ function replicaLineMistake(
   if (host === '0.0.0.0') return 'expected the address by which other hosts reach this replica, found 0.0.0.0';
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
     const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
-    return `expected an address that all hosts can reach: ${local} means a different machine on each host`;
+    return `the file mixes local and remote addresses. Replace ${local} with an address that all hosts can reach`;
   }
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     return `expected a port from 1 to 65535, found "${port}"`;

@@ -90,8 +90,8 @@ function unsupportedProgramReason(file: string, text: string): string | null {
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
   const name = /[^\\/]*$/.exec(file)?.[0] ?? '';
   const advice = {
-    'condriver.py': 'pass the shell script that starts it instead, as in "paxos-tui run.sh"',
-    'clidriver.py': 'pass the shell script that starts it instead, as in "paxos-tui run.sh"',
+    'condriver.py': 'give the shell script that starts this program, as in "paxos-tui run.sh"',
+    'clidriver.py': 'give the shell script that starts this program, as in "paxos-tui run.sh"',
     'driver.py': 'pass the file that lists the replicas instead, as in "paxos-tui config.txt"',
     'manual_replica.py': 'to start a replica, run "paxos-tui replica --id 0 --config config.txt"',
     'manual_client.py': 'to start a client, run "paxos-tui client --config config.txt"',
