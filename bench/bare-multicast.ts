@@ -5,7 +5,7 @@ import { once } from 'node:events';
 
 const group = '239.255.99.99';
 
-/** The receiver joins the group. After each `every` datagrams it sends its count to the sender by unicast. */
+/** The receiver joins the group. It unicasts its count to the sender whenever the count is a multiple of `every`. */
 const receiverProgram = `const { createSocket } = require('node:dgram');
   const lookup = (name, options, found) => found(null, name, 4);
   const socket = createSocket({ type: 'udp4', reuseAddr: true, lookup });
@@ -52,7 +52,7 @@ export async function bareMulticastRate(bytes: number, atOnce: number, forMs: nu
   });
   const startedAt = performance.now();
   send();
-  // A lost datagram would stop the flow forever. So after 100 ms without progress, all count as received.
+  // A lost datagram would stop the flow forever. After 100 ms without progress, we count all datagrams as received.
   const look = setInterval(() => {
     if (slower() === looked) counts.fill(sent);
     looked = slower();

@@ -1,6 +1,7 @@
 /**
- * Baseline: the path of a command without a protocol. The client sends it to a leader, which sends it to two followers
- * and replies to the client after the first answer. Each is a bare Node process, and this process is the client.
+ * Baseline: the path of a command without a protocol. The client sends a command to a leader, which sends it to two
+ * followers and replies to the client after the first answer. All four are plain Node processes; this one is the
+ * client.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -14,7 +15,7 @@ const opening = `const lookup = (name, options, found) => found(null, name, 4);
 const followerProgram = `${opening}
   socket.on('message', (bytes, from) => send(bytes, from.port));`;
 
-/** Each datagram begins with the number of its command, so the leader can ignore the second follower's answer. */
+/** Each datagram begins with the number of its command, so the leader can ignore the slower follower's answer. */
 const leaderProgram = `${opening}
   const followers = process.argv.slice(1).map(Number);
   let open = { number: -1, client: 0 };

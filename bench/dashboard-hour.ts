@@ -1,7 +1,7 @@
 /**
- * Checks that the dashboard's memory does not grow. Draws an hour of run2, which decides one decree after another, as
- * fast as possible. All numbers on the screen change all the time. The records come from another thread, which has its
- * own heap.
+ * Checks that the dashboard's memory does not grow. The dashboard is fed an hour's worth of records as fast as it can
+ * draw them. They come from the preset run2, which decides one decree after another, so all numbers on the screen keep
+ * changing. Another thread, with its own heap, produces the records.
  */
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -21,7 +21,7 @@ import { print } from './figures.js';
 
 const root = process.argv[2] ?? '.';
 const hourMs = 3_600_000;
-/** The dashboard draws its whole screen this often while records arrive. A new decree opens as often. */
+/** While records arrive, the dashboard redraws its screen at this interval. New decrees open at the same interval. */
 const frameMs = 300;
 const measurementCount = 6;
 /** The number of records between two checkpoints of a live run. Memory is always measured just after one. */

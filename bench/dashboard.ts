@@ -21,8 +21,8 @@ const batchMs = 50;
 /** The program first warms up. Then its CPU time is measured, and then the latency of keys. */
 const warmUpSeconds = 2;
 /**
- * The first turn warms up the diagram. The diagram is then measured between two halves of the log's measurement, so
- * that a drift in speed affects both views equally.
+ * The views to show, in order. The first entry is only a warm-up. The log view is measured both before and after the
+ * diagram, so that a drift in the machine's speed affects both views equally.
  */
 const turns = [
   { view: 'diagram', seconds: 2, counts: false },
@@ -165,7 +165,7 @@ async function makeRecords(wanted: number): Promise<readonly TraceRecord[]> {
   return records;
 }
 
-/** Returns the CPU use of processing the records at the same rate without drawing, in percent of a core. */
+/** Returns the CPU cost, in percent of a core, of processing the same stream of records without drawing anything. */
 function costOfFolds(records: readonly TraceRecord[]): number {
   const feed = new RecordFeed(
     () => {},

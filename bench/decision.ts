@@ -1,7 +1,7 @@
 /**
  * Measures the latency of one decision on a warm cluster, from the client's submission until the client learns the
- * decision. The times come from the client's trace. The baselines are the same number of bare UDP hops between two Node
- * processes, measured between the decisions, and a bare disk sync.
+ * decision. The times come from the client's trace. There are two baselines: a plain disk sync, and as many UDP hops
+ * between two Node processes as a decision needs. The hops are measured between decisions.
  */
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -19,7 +19,7 @@ import { percentile, print } from './figures.js';
 const root = process.argv[2] ?? '.';
 const warmUp = 500;
 const samples = 1500;
-/** The interval between two decrees. The bare hops are measured halfway between them. */
+/** The interval between two decrees. The baseline (plain UDP round trips) is measured halfway through each interval. */
 const beatMs = 12;
 /** The hops of a decision: request, prepare, promise, accept, accepted, decision. */
 const hops = 6;
@@ -28,7 +28,7 @@ const syncs = 4;
 
 type Hops = { measure(): Promise<number>; close(): void };
 
-/** Returns the milliseconds of each decision and of the bare hops between them, without the warm-up. */
+/** Returns latencies in milliseconds, without the warm-up: `ours` for decisions, `bare` for the UDP baseline. */
 async function decisions(
   storage: 'memory' | 'disk',
   bareHops: Hops,
@@ -61,7 +61,7 @@ async function decisions(
   }
 }
 
-/** Reads from the client's records when it submitted a value in each decree, and when it learned the decision. */
+/** Collects two times for each decree from the client's records: the submission, and the arrival of the decision. */
 function watchClient(cluster: OwnedClusterSession, client: NodeId | null) {
   const submitted = new Map<number, number>();
   const decided = new Map<number, number>();
@@ -92,7 +92,7 @@ const echoProgram = `const socket = require('node:dgram').createSocket('udp4');
   socket.on('message', (bytes, from) => socket.send(bytes, from.port, from.address));
   socket.bind(0, '127.0.0.1', () => console.log(socket.address().port));`;
 
-/** Measures `hops` bare hops, back and forth between this process and another. */
+/** Starts the baseline: an echo process. `measure` times one datagram going back and forth, `hops` trips in all. */
 async function startBareHops(): Promise<Hops> {
   const child = spawn(process.execPath, ['-e', echoProgram], { stdio: ['ignore', 'pipe', 'ignore'] });
   const socket = createSocket('udp4');
@@ -115,7 +115,7 @@ async function startBareHops(): Promise<Hops> {
   };
 }
 
-/** Returns the milliseconds of each append with its sync, in the folder where the nodes keep their disks. */
+/** Times appending to a file and syncing it, in the folder where the nodes keep their disks. Returns milliseconds. */
 function bareSyncs(): readonly number[] {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
   const file = openSync(join(folder, 'log'), 'a');

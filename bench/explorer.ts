@@ -23,10 +23,10 @@ const duel: SingleDecreeBounds = {
   loss: false,
 };
 const { numbersPerState } = stateLayoutOf(duel);
-/** The number of values that each element of a bare vector can have. Each step increments one element. */
+/** The number of values that each element of a baseline vector can have. Each step increments one element. */
 const bareValues = 5;
 
-/** Returns the CPU time so far in milliseconds. Other load on the machine disturbs it less than wall time. */
+/** Returns the CPU time so far in milliseconds. Unlike wall time, it depends little on other load on the machine. */
 function workedMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;

@@ -1,7 +1,7 @@
 /**
- * Measures how soon each broken version is caught, and to how few steps its first failing seed shrinks. `npm run bench
- * -- gallery` rewrites the tables of docs/gallery.md. `npm run bench -- gallery NAME...` rewrites only the rows of the
- * named versions.
+ * Measures how soon each broken version is caught, and how many steps remain after shrinking its first failing seed.
+ * `npm run bench -- gallery` rewrites the tables of docs/gallery.md. `npm run bench -- gallery NAME...` rewrites only
+ * the rows of the named versions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,7 +55,7 @@ function commandsOf({ name }: BrokenVersion): string {
 
 /** Shrinks the first failing seed. Returns the number of remaining steps, and the property that they violate. */
 function shrunkOf(brokenVersion: BrokenVersion, kills: readonly Kill[]): string {
-  if (brokenVersion.breaks === 'progress') return '–'; // A lack of progress has no event to shrink to.
+  if (brokenVersion.breaks === 'progress') return '–'; // Shrinking needs a violating event; a stall has none.
   const seed = firstFailing(kills);
   if (seed === null) return 'no seed failed';
   const preset = exhibitPreset(brokenVersion, [brokenVersion.name]);
@@ -121,7 +121,7 @@ ${tableOf(brokenBroadcastVersions, rows)}
 const tableOf = (brokenVersions: readonly BrokenVersion[], rows: ReadonlyMap<string, string>): string =>
   brokenVersions.flatMap(({ name }) => rows.get(name) ?? []).join('\n');
 
-/** Returns the table rows that the page already has, by the name of the broken version. */
+/** Returns the table rows that the page already has, keyed by the name of the broken version. */
 function rowsOn(text: string): Map<string, string> {
   const rows = new Map<string, string>();
   for (const line of text.split('\n')) {

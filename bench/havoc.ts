@@ -1,5 +1,5 @@
 /**
- * Fault injection on real processes: replicas with disks and clients run under load, while replicas are killed,
+ * Fault injection on real processes: clients and disk-backed replicas run under load, while replicas are killed,
  * partitioned and paused, and the wall clock keeps jumping. Exits with code 1 if any problem is found.
  * `npm run bench -- havoc [--replicas 5] [--kills 200] [--partitions 50] [--pauses 20] [--steps MILLISECONDS]
  * [--operations 10000] [--clients 4] [--seed N]`

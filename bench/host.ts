@@ -9,7 +9,7 @@ import { print } from './figures.js';
 
 const root = process.argv[2] ?? process.cwd();
 const program = `${root}/bench/chatty-node.mjs`;
-/** The time that the programs get to start before the measurement begins. */
+/** How long the programs warm up before the measurement begins. */
 const warmUpMs = 2_000;
 const measuredMs = 6_000;
 

@@ -1,7 +1,7 @@
 /**
- * Measures the cost of message authentication, which clusters on several hosts use. Three replicas with storage in
- * memory and a client run as standalone processes on one host, under a load of 64-byte commands. Runs without a key and
- * with a key alternate.
+ * Measures the cost of message authentication, which clusters on several hosts use. One client sends 64-byte commands
+ * to three in-memory replicas. All four are standalone processes on one host. The benchmark alternates between a
+ * cluster without a key and a cluster with one.
  */
 import { fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

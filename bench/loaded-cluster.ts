@@ -102,8 +102,9 @@ export const batchMax = 190;
 type Bounds = { readonly batchMax: number; readonly window?: number; readonly snapshotEvery?: number };
 
 /**
- * Replicas keep all slots since the last snapshot but one. In memory, snapshots are cheap and frequent, since the
- * garbage collector need not copy slots that are dropped early. On disk, each snapshot must be written and synced.
+ * Replicas keep all slots since their second-latest snapshot. With in-memory storage we take snapshots often: slots are
+ * then dropped before the garbage collector has to copy them. On disk, frequent snapshots would be costly, since each
+ * must be written and synced.
  */
 export const slotsOf = (storage: Preset['storage']): Bounds =>
   storage === 'memory' ? { batchMax, snapshotEvery: 100 } : { batchMax };

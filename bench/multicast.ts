@@ -1,7 +1,7 @@
 /**
- * Measures how many 64-byte values per second 2 clients submit and 2 learners learn over multicast on loopback, without
- * loss and with 10 % loss at each receiver. Each of the course's programs is a process, and no dashboard is attached.
- * The baseline, in the same run, is bare multicast with the same average datagram size.
+ * Measures the throughput of 64-byte values over multicast on loopback, with two clients and two learners. It is
+ * measured without loss, and with 10 % loss at each receiver. Each of the course's programs is a process, and no
+ * dashboard is attached. The baseline, in the same run, is bare multicast with the same average datagram size.
  * `npm run bench -- multicast [--seconds 5]`
  */
 import { readFileSync, statSync } from 'node:fs';
@@ -22,7 +22,7 @@ const forMs = Number(options.seconds ?? 5) * 1_000;
 const turns = Number(options.turns ?? 3);
 const valueBytes = 64;
 const warmUpMs = 2_000;
-/** Each client has more values than a current machine can decide during the run. */
+/** Each client has more values than today's hardware can decide during the run. */
 const valuesOfClient = 150_000 * Math.ceil((warmUpMs + forMs) / 1_000);
 
 const whole = (value: number): string => Math.round(value).toLocaleString('en');

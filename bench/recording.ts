@@ -22,7 +22,7 @@ const root = process.argv[2] ?? '.';
 const megabytes = Number(process.argv[3] ?? 100);
 const rounds = megabytes > 300 ? 1 : 5;
 const aim = { megabytesASecond: 15, memory: 300, firstWordMs: 1_000 };
-/** The number of messages per client. It is only a little more than needed, since the first line lists them all. */
+/** Messages per client: just enough to fill the recording. More would bloat its first line, which lists them all. */
 const times = megabytes * 10 + 100;
 
 async function presetOfMany(): Promise<Preset> {

@@ -1,8 +1,8 @@
 /**
- * Measures three replicas on loopback under 64-byte commands, with the checker on and trace level `decisions`.
+ * Measures three replicas on loopback, using 64-byte commands, with the checker on and trace level `decisions`.
  * Throughput is measured in memory, on disk, and on a disk whose syncs take 5 ms longer. Latency is measured with
- * growing numbers of outstanding commands. The baselines, in the same run, are datagrams between two bare Node
- * processes, a bare client with a leader and two followers, and bare disk syncs.
+ * growing numbers of outstanding commands. The same run measures three baselines without Paxos: datagrams between two
+ * Node processes; a round trip from a client through a leader to two followers; and disk syncs.
  */
 import { join } from 'node:path';
 import { type BareQuorum, startBareQuorum } from './bare-quorum.js';
@@ -18,7 +18,7 @@ const outstandingForRate = 1_000;
 const times = { warmUpMs: 4_000, forMs: 5_000 };
 /** The path of a command in an idle cluster: client, leader, the fastest follower, leader, client. */
 const hops = 4;
-/** The leader and the follower sync in parallel, only one hop apart, so their syncs count as one. */
+/** The follower starts its sync just one hop after the leader. The two syncs overlap, so they count as one. */
 const syncsInPath = 1;
 const turns = 5;
 
@@ -110,7 +110,10 @@ async function latencies(kind: Kind, udp: BareUdp, quorum: BareQuorum): Promise<
   });
 }
 
-/** Measures the latency of one command at a time, alternating with the bare hops and syncs of its path. */
+/**
+ * Measures the latency of one command at a time. In between, it measures the baseline: the same number of network hops
+ * and disk syncs, without Paxos.
+ */
 async function alone(kind: Kind, cluster: LoadedCluster, udp: BareUdp, quorum: BareQuorum): Promise<void> {
   const ours: number[] = [];
   const bare: number[] = [];
@@ -139,8 +142,8 @@ const figures = (latencies: readonly number[]): string =>
   `mean ${us(mean(latencies))}, p50 ${us(percentile(latencies, 50))}, p99 ${us(percentile(latencies, 99))}`;
 
 /**
- * Optional arguments: `memory` or `disk` measures only that storage. After it, `rate` measures only throughput, and
- * `slot` only throughput with one command per slot.
+ * Optional arguments: `memory` or `disk` measures only that storage. A second argument `rate` measures only throughput,
+ * and `slot` measures only throughput with one command per slot.
  */
 const [, , , wish, part] = process.argv;
 const chosen = kinds.filter(({ name }) => wish === undefined || name === wish);

@@ -1,14 +1,14 @@
 /**
- * Measures start-up times. The time from a headless command to the decision is compared with a bare Node process that
- * starts as many bare Node processes as the preset has workers. The time to the first screen is compared with a bare
- * start of Node in a terminal. Each alternates with its baseline, so other load on the machine affects both equally.
+ * Measures two start-up times. The first is from a headless command to the decision; its baseline is a Node process
+ * that starts one empty Node process per worker of the preset. The second is the time to the first screen; its baseline
+ * is starting Node alone in a terminal. Measurements and baselines alternate, so other load affects both equally.
  */
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { median, print } from './figures.js';
 
-// This variable makes Node read certificates, which doubles a bare start. Our workers do not inherit it.
+// This variable makes Node read certificates, which doubles Node's start-up time. Our workers do not inherit it.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 const root = process.argv[2] ?? '.';

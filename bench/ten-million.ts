@@ -16,13 +16,13 @@ const outstanding = 1_000;
 const lookEveryMs = 250;
 /** The run fails if no command is answered for this long. */
 const stallMs = 30_000;
-/** Memory may grow during the first two million commands: compiled code, full windows, the checker's tables. */
+/** Memory may grow during the first two million commands, while code is compiled and buffers and tables fill up. */
 const settledAfter = 2;
-/** The allowed growth of a process after that, for garbage that has not been collected yet. */
+/** How much a process may still grow after `settledAfter` million commands. This allows for uncollected garbage. */
 const growthMaxMiB = 96;
 /**
- * The limit for the three disks together. Each holds a snapshot, and up to three snapshot intervals of full slots of
- * about 16 KiB each.
+ * The limit for the three disks together. A disk holds one snapshot, plus the slots of up to three snapshot intervals.
+ * A full slot takes about 16 KiB.
  */
 const disksMaxMiB = 144;
 

@@ -16,8 +16,8 @@ import { Script } from 'node:vm';
 const cacheFilesMax = 12;
 
 /**
- * The program saves the cache after this time. By then V8 has compiled all code that a start needs, and has not dropped
- * any of this code yet.
+ * The program saves the cache after this time. By then V8 has compiled all the start-up code, and has not dropped any
+ * of this code yet.
  */
 const cacheSaveDelayMs = 10_000;
 /**
@@ -27,12 +27,12 @@ const cacheSaveDelayMs = 10_000;
 const worthwhileGrowth = 1.1;
 
 /**
- * Runs a bundle in the folder of this file. The name of the bundle must change with its content, since V8 accepts a
- * cache for any code of the same length.
+ * Runs a bundle that is stored next to this file. The name of the bundle must change with its content, since V8
+ * compares only the length of the code before it accepts a cache.
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
-  // A cache contains only the code that has run, and headless runs and the dashboard run different code. So each has
+  // A cache contains only code that was executed, and headless mode and the dashboard need different code. So each has
   // its own cache. With a shared one, the mode that did not write it would take 50% longer to start.
   const cacheFile = cacheFileOf(process.argv.includes('--headless') ? `${name}-headless` : name);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
@@ -45,8 +45,9 @@ export function runCached(name: string): void {
 }
 
 /**
- * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. Comparing the sizes means
- * creating the cache, which takes 40 ms. So a program that exits earlier saves a cache only if none is stored.
+ * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. If the program exits before
+ * then, it saves a cache only if none is stored. Comparing sizes would delay the exit by 40 ms, the time needed to
+ * create the cache.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);
@@ -69,7 +70,7 @@ const fileModifiedAtMs = (file: string): number | undefined => statSync(file, { 
 
 /**
  * Returns the path of the cache. The cache contains code, so its folder must not be writable by other users. Returns
- * null if there is no such folder.
+ * null if there is no safe folder.
  */
 function cacheFileOf(name: string): string | null {
   try {
@@ -80,8 +81,8 @@ function cacheFileOf(name: string): string | null {
     for (const missing of [caches, folder].filter((each) => !existsSync(each))) mkdirSync(missing, { mode: 0o700 });
     const { uid, mode } = statSync(folder);
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return null;
-    // Size and time of the executable are a part of the name, since distributions build the same version of Node.js
-    // with different patches.
+    // The executable's size and modification time are part of the name, since distributions build the same version of
+    // Node.js with different patches.
     const { size, mtimeMs } = statSync(process.execPath);
     const node = [process.version, process.platform, process.arch, size, Math.floor(mtimeMs)].join('-');
     return join(folder, `${name}-${node}`);
@@ -94,8 +95,8 @@ function userCacheFolder(): string {
   const given = process.env.XDG_CACHE_HOME ?? '';
   if (given.startsWith('/')) return given;
   const home = homedir();
-  // Under sudo, the home folder may belong to another user. If root created the cache folder there, this user could not
-  // write to it.
+  // Under sudo, the home folder may belong to another user. If root created the cache folder there, the home folder's
+  // owner could not write to it.
   if (statSync(home).uid !== process.getuid?.()) throw new Error(`${home} belongs to another user`);
   return join(home, process.platform === 'darwin' ? 'Library/Caches' : '.cache');
 }

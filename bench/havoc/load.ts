@@ -1,7 +1,7 @@
 /**
- * A steady mixed load. Each lane sends one operation at a time, and there are so few keys that the lanes contend. A
- * lane's `cas` expects the value that the lane saw last. Some keys are only appended to, so their final values show all
- * writes to them.
+ * A steady mixed load. Each client has several lanes: streams that send one operation at a time. There are so few keys
+ * that the lanes contend. A lane's `cas` expects the value that the lane saw last. Some keys are only appended to, so
+ * their final values show all writes to them.
  */
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
@@ -16,7 +16,7 @@ type Lane = {
   count: number;
 };
 
-/** The lane that requested an operation. Null for a single operation that no other follows. */
+/** The lane that requested an operation. Null for a one-off operation, such as a probe. */
 type Asker = Lane | null;
 
 export const contendedKeys: readonly string[] = ['A', 'B', 'C'];
@@ -27,14 +27,17 @@ const pauseMaxMs = 30;
 export class Load {
   readonly #session: Pick<Session, 'request'>;
   readonly #clients: readonly NodeId[];
-  /** For each client, the lanes whose operations it has not yet invoked, in the order of their requests. */
+  /**
+   * For each client, a queue with one entry per operation that we have requested and the client has not yet invoked.
+   * The entry is the lane (a sequential stream of operations) that made the request.
+   */
   readonly #asked = new Map<NodeId, Asker[]>();
   readonly #lanes: readonly Lane[];
   readonly #laneOf = new Map<Operation, Lane>();
   #isOn = false;
   #appends = 0;
   #probes = 0;
-  /** The reasons of refused requests. After a refusal, `#asked` no longer matches what the client invokes. */
+  /** Why requests were refused. A refused request is never invoked, so `#asked` is out of step from then on. */
   readonly refusals: string[] = [];
 
   constructor(session: Pick<Session, 'request'>, clients: readonly NodeId[], seed: number) {
@@ -54,7 +57,7 @@ export class Load {
     );
   }
 
-  /** The number of operations that were requested but not yet invoked. */
+  /** The number of operations that we have requested and the clients have not yet invoked. */
   get pending(): number {
     return [...this.#asked.values()].reduce((sum, asked) => sum + asked.length, 0);
   }
@@ -73,7 +76,7 @@ export class Load {
     this.#isOn = false;
   }
 
-  /** Sends one operation through each client now, even if its lanes are still waiting for answers. */
+  /** Sends one operation through each client now, even if its earlier operations are still unanswered. */
   probe(): void {
     const number = ++this.#probes;
     for (const client of this.#clients) {
@@ -121,7 +124,7 @@ export class Load {
   }
 }
 
-/** Stores the key's current value in the lane, if the answer shows it. */
+/** If the answer reveals the key's current value, remembers it for the lane's next `cas`. */
 function learn({ seen }: Lane, { operation, result }: Operation): void {
   const [verb, key = '', value, next] = operation.split(' ');
   const told = /^no: the value is (.*)$/.exec(result ?? '')?.[1];

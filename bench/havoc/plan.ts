@@ -1,4 +1,4 @@
-/** Draws the faults of a run from a seed, before it starts. The target "leader" is resolved only during the run. */
+/** Generates a run's faults in advance from a seed. The target "leader" is resolved only during the run. */
 import { type Random, seededRandom } from '../../src/faults/random.js';
 
 /** The number of a replica, or the replica that leads when the fault is injected. */
@@ -18,7 +18,7 @@ export type Disturbance =
 
 export type Counts = { readonly kills: number; readonly partitions: number; readonly pauses: number };
 
-/** Returns the requested numbers of kills, partitions and pauses in random order. Each killed process counts. */
+/** Returns a shuffled list of as many faults as `counts` asks for. Killing two replicas at once counts as two kills. */
 export function drawPlan(counts: Counts, replicas: number, seed: number): readonly Disturbance[] {
   const random = seededRandom(seed);
   const plan: Disturbance[] = [];

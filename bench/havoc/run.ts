@@ -1,5 +1,5 @@
 /**
- * Runs replicas with disks and clients as processes under a steady load, and injects one fault after another. After
+ * Runs clients and disk-backed replicas as processes under a steady load, and injects one fault after another. After
  * each fault, the cluster must answer again and every replica must catch up. The whole run is checked at the end.
  */
 import { readdirSync, statSync } from 'node:fs';
@@ -38,7 +38,7 @@ export type Healing = {
   readonly disturbance: Disturbance;
   /** The time until the first answer to an operation that was invoked after the heal. */
   readonly recoveryMs: number;
-  /** The time until every replica had applied all slots that any replica had applied at the heal. */
+  /** The time until every replica had caught up with the highest slot applied when the fault ended. */
   readonly caughtUpMs: number;
 };
 
@@ -148,7 +148,7 @@ class Havoc {
     this.#healings.push({ disturbance, recoveryMs, caughtUpMs: this.#cluster.nowMs() - healedAtMs });
   }
 
-  /** Waits until an operation invoked at or after `atMs` (the current time) is answered. Returns that time. */
+  /** Waits for an answer to any operation invoked at or after `atMs` (now). Returns the time of the first answer. */
   async #answeredFrom(atMs: number, problem: string): Promise<number> {
     const { operations } = this.#watch;
     const from = operations.length;

@@ -1,7 +1,7 @@
 /**
  * Linearizability check: searches depth first for one order of a history that explains all its answers (Wing & Gong,
- * with Lowe's memoization). The checker tracks all possible orders instead, which are too many if many writes are
- * pending at once.
+ * with Lowe's memoization). The checker tracks all possible orders instead, which becomes too expensive with many
+ * pending writes.
  */
 import type { LinearizabilityResult, SequentialModel } from '../../src/checker/log/key-histories.js';
 import type { Operation } from './watch.js';
@@ -59,7 +59,7 @@ export function findOrder(
   return 'linearizable';
 }
 
-/** The `answer` field of an answer points to the entry itself. */
+/** An entry is an answer if its `answer` field points to itself. */
 const isAnswer = (entry: Entry): boolean => entry.answer === entry;
 
 function listOf(sorted: readonly Operation[]): Entry {

@@ -1,4 +1,4 @@
-/** Reads from the records of a havoc run: the leader, the progress of each replica, and the clients' operations. */
+/** Tracks the leader, each replica's progress and the clients' operations in the records of a fault-injection run. */
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { compareBallots, type Ballot } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';

@@ -43,7 +43,7 @@ export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
   /**
-   * Whether the node has started. A dashboard that connects before the start needs no state dump, since the start
+   * Whether the node has started. A dashboard that connects earlier needs no state dump, since the node's first trace
    * record contains the state.
    */
   #hasStarted = false;
@@ -194,7 +194,7 @@ export type DashboardLinkOptions = {
   readonly onLost: () => void;
   /** Prints one sentence for the user. */
   readonly note: (sentence: string) => void;
-  /** Finds dashboards on other hosts. Set if the nodes run on several hosts. */
+  /** Finds dashboards on other hosts. Present only if the nodes run on several hosts. */
   readonly remoteDashboards?: RemoteDashboards | undefined;
 };
 
@@ -204,7 +204,7 @@ export type DashboardLinkOptions = {
  */
 const searchIntervalMinMs = 800;
 const searchIntervalJitterMs = 400;
-/** How long a starting node waits at most for its first search for a dashboard. */
+/** Time limit for a starting node's first search for a dashboard. */
 const initialSearchTimeoutMs = 1_000;
 const closeTimeoutMs = 500;
 /**

@@ -16,7 +16,7 @@ type ReplicaAddresses = {
 };
 
 /**
- * Returns the prefix of the names of a cluster's app files. Processes with the same replica addresses get the same
+ * Returns the file name prefix for a cluster's app files. Processes with the same replica addresses get the same
  * prefix, even if their other options differ.
  */
 function appFilePrefix({ ports, hosts = null }: ReplicaAddresses): string {

@@ -69,8 +69,9 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * A new dashboard asks the replicas at this interval whether the cluster already has a dashboard. Asking once is not
- * enough: a replica forwards another dashboard's notices only to peers that it has heard from recently.
+ * A new dashboard asks the replicas at this interval whether the cluster already has a dashboard. It keeps asking
+ * because a replica forwards an existing dashboard's announcements (notices) only to recent senders. Each query makes
+ * the new dashboard a recent sender again.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

@@ -1,5 +1,5 @@
 /**
- * Handles the requests of a dashboard to nodes that were started by hand: network faults, a pace, operations for
+ * Handles the requests of a dashboard to nodes that were started by hand: network faults, speed changes, operations for
  * clients, and stopping a replica. A dashboard cannot restart a replica, since only the user at its terminal can. A
  * dashboard cannot stop a client either, since a user is working with it.
  */

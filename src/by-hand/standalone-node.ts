@@ -148,7 +148,7 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
   post = udp.send;
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
-  // Waits for the first search for a dashboard, so that one that is already open gets this node's start record.
+  // Waits until the first search for a dashboard is over. An open dashboard then gets this node's start record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
   worker = node.worker;
@@ -229,7 +229,7 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
         `Use --id ${fitting} instead of --id ${own}`;
 }
 
-/** Opens disk and chat log, and connects the worker to the socket. If they cannot be opened, the socket is closed. */
+/** Opens the disk and the chat log, and connects the worker to the socket. Closes the socket if opening fails. */
 function createNodeWorker(
   start: StandaloneNodeOptions,
   cluster: string,

@@ -42,7 +42,7 @@ type StandaloneWorkerOptions = StandaloneOptions & {
   readonly storage: Storage;
   readonly chatFile: ChatFile | null;
   readonly udp: UdpSocket;
-  /** Finds dashboards on other hosts. Set if the nodes run on several hosts. */
+  /** Finds dashboards on other hosts. Present only if the nodes run on several hosts. */
   readonly remoteDashboards?: RemoteDashboards | undefined;
 };
 

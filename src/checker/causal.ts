@@ -9,7 +9,7 @@
  *   records are delivered with `senderLost`. The received message is then the only evidence of what was sent.
  * - `nodeOfLostCause` says whether a record depends on a lost one, through any number of steps, messages and restarts.
  *   For such a record, a missing earlier event is no proof of a bug: the lost record may have contained the event.
- * - Records wait for those of a hand-started node only as long as that node keeps reporting.
+ * - If a node was started by hand, we wait for its records only as long as it keeps reporting.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import type { PersistRecord } from '../paxos/effect.js';
@@ -275,7 +275,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the incarnation that the next record must wait for, or null. `cause` is the message that led to the record.
+   * Returns the incarnation whose records must be delivered before the next record of `stream`, or null. `cause` is the
+   * message that led to the record.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -294,7 +295,7 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, newest first. Stops after the first one that has had a record delivered to
+   * Yields the node's earlier incarnations, newest first. Stops after the first one with a record already delivered to
    * the listener: all older incarnations were checked before that delivery.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {

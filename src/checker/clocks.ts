@@ -8,7 +8,7 @@ import type { StepRecord, TraceRecord } from '../schema/trace.js';
 /** The clock of a process. Processes whose clocks have the same name read the same clock. */
 export type NodeClock = {
   readonly name: string;
-  /** Whether the clock never runs backwards. If somebody can set the clock, the order of its times may be wrong. */
+  /** Whether the clock is monotonic. If somebody can set a clock, a later event may get an earlier timestamp. */
   readonly isMonotonic: boolean;
 };
 
@@ -23,7 +23,7 @@ const trustedWallClock: NodeClock = { ...wallClock, isMonotonic: true };
 
 export class Clocks {
   #runClock: NodeClock = virtualClock;
-  /** Clocks of nodes that were started by hand, by node and incarnation. */
+  /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
    * The send times of messages, by node and incarnation, then by step. They are kept only if the timestamps come from

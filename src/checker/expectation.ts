@@ -23,11 +23,11 @@ export type ExpectationResult = { readonly state: ExpectationState['state'] | 'u
 export type ExpectationFold = {
   fold(record: TraceRecord): void;
   /**
-   * Returns the current state. `elapsedMs` is the time so far, divided by the slowdown factor of the pace setting. A
-   * simulation counts virtual time.
+   * Returns the current state. `elapsedMs` is the time so far, divided by the slow-motion factor. A simulation counts
+   * virtual time.
    */
   state(elapsedMs: number): ExpectationState;
-  /** Returns the university course's checks of learner output. Empty until a learner of a broadcast has printed. */
+  /** Returns the checks of the learners' output (docs/multicast.md). Empty until a broadcast learner prints a value. */
   checks(): readonly LearnerOutputCheck[];
 };
 
@@ -72,8 +72,8 @@ export function createExpectation(): ExpectationFold {
 export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
 
 /**
- * Explains why the cluster did not get its work done. Returns null if the expectation held, unless the preset expects
- * no decision: then the user is still told what prevented one.
+ * Explains why the cluster did not get its work done. Normally returns null if the expectation held. But if the preset
+ * expects no decision, the user is still told what prevented one.
  */
 export function undecidedReason(
   preset: Preset | null,
@@ -86,8 +86,9 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a truncated recording. Normally it is 'unknown'. But `last` stands if the expectation has
- * held, or has failed for a reason other than a timeout. `inTime` is its state as if no time had passed.
+ * Returns the result for a truncated recording, which is normally 'unknown'. `last` is the result at the last record.
+ * It is returned unchanged if the expectation has held, or has failed for a reason other than a timeout. `inTime` is
+ * the expectation's state with timeouts ignored.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -165,8 +166,9 @@ function allLearnedText(view: ClusterView): string {
   return `${labels} learned ${orderedLineCount} of ${learned}; the rest may be missing, since their clients exited`;
 }
 
-// Expectation `answered` of a log: every operation in the workload of every running client has its answer, and every
-// running replica has applied all decided slots. At trace level `decisions` and below, clients report only counts.
+// For a log, the expectation `answered` means that every operation in the workload of every running client has its
+// answer, and every running replica has applied all decided slots. At trace level `decisions` and below, clients report
+// only counts.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 

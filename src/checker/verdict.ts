@@ -51,9 +51,9 @@ export type Verdict = {
    */
   readonly violations: readonly Violation[];
   readonly violationCount: number;
-  /** Reasons for an unknown verdict, as sentences without a full stop. A violated verdict lists them, too. */
+  /** Reasons for an unknown verdict, as sentences without a full stop. They are listed even after a violation. */
   readonly unknown: readonly string[];
-  /** Whether the only thing unknown is what a hand-started cluster did before this dashboard attached. */
+  /** Whether the verdict is unknown only because a hand-started cluster ran before this dashboard attached. */
   readonly isOnlyUnwatched: boolean;
   /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
@@ -151,7 +151,7 @@ export type CoursePropertyName = keyof typeof coursePropertySentences;
 
 export const coursePropertyNames = Object.keys(coursePropertySentences) as readonly CoursePropertyName[];
 
-/** The properties of hosted programs other than the course's, each as a sentence without a full stop. */
+/** The properties of hosted programs, as sentences without a full stop. The multicast course has its own list. */
 const hostedPropertySentences = {
   'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',

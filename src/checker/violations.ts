@@ -85,9 +85,9 @@ export class Violations {
   }
 
   /**
-   * Reports that an event which must come before `second` is missing. Normally this is a violation. The verdict is
-   * unknown instead if the event's record may just be lost: the trace has a gap, or `second` causally follows a step
-   * that a killed process never reported.
+   * Reports that an event which must come before `second` is missing. Normally this is a violation. But if the event's
+   * record may just be lost, the verdict is 'unknown'. This happens if the trace has a gap, or `second` causally
+   * follows a step that a killed process never reported.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -168,7 +168,7 @@ export function missingReportsText(
   return `${what} of ${who} ${from === to ? 'is' : 'are'} missing`;
 }
 
-/** Returns the sentence saying that a node's steps before its first report are known only from other nodes. */
+/** Returns a sentence for the user: the node's steps before its first report are known only from other nodes. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
   `the recording lacks the first steps of ${violations.label(node)}, so they are inferred from the messages it sent`;
 
@@ -181,10 +181,7 @@ export const missingCauseText = (waiting: number): string =>
 /** Maximum length of a text in a sentence. Longer ones are cut. */
 const shownLengthMax = 60;
 
-/**
- * Describes the value of a slot in a sentence: by the operations of its batch in quotes, or by its digest if only that
- * is known.
- */
+/** Describes a slot's value for the user: its operations, such as "put a 1", or its digest if `text` is unknown. */
 export function batchOrDigestText(digest: number, text: string | null): string {
   if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
   const words = shortenedText(batchWords(text));

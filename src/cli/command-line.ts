@@ -114,7 +114,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   return code;
 }
 
-/** Returns commander's error message as one line, without its prefix. */
+/** Returns an error message of the `commander` library as one line, without its prefix. */
 function usageErrorText(
   { code, message }: CommanderError,
   program: Command,

@@ -21,7 +21,7 @@ export function exitOnFatalError(): void {
   process.stderr.on('error', () => {});
 }
 
-/** The first error of standard output. */
+/** The first error that occurred while writing to standard output. */
 let stdoutError: NodeJS.ErrnoException | null = null;
 
 /** The file descriptors among 0, 1 and 2 that were terminals at the start. */

@@ -7,7 +7,7 @@ export type Installation = PresetsLocation & {
   readonly version: string;
   /** The scenarios that come with the program. */
   readonly scenariosFolder: string;
-  /** One scenario for each broken version. */
+  /** One scenario for each deliberately broken version of Paxos. */
   readonly galleryFolder: string;
   /** Questions of students, with their answers. */
   readonly questionsFile: string;

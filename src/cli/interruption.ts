@@ -13,7 +13,7 @@ export type Interruption = {
 
 /**
  * Watches for signals. After the first one, the caller can shut the run down gracefully. A second signal ends this
- * process at once. Then the guard process ends the workers.
+ * process at once. Then the clean-up process (guard.sh) ends the workers.
  */
 export function watchForInterruption(): Interruption {
   let happened: EndingSignal | null = null;

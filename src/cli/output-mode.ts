@@ -9,7 +9,7 @@ export function isHeadless(options: RunOptions): boolean {
 
 /**
  * Tells the user that the run has no dashboard because there is no terminal. Call it only after the run has started.
- * Then a user who gave invalid input sees just the error, without this notice.
+ * That way, a user who gave invalid input sees just the error, without this notice.
  */
 export function reportHeadlessFallback({ headless, json }: RunOptions): void {
   if (headless === true || json === true) return;

@@ -19,7 +19,7 @@ export type RunOptions = {
   readonly netem?: string;
   readonly logLevel: SentenceLevel;
   readonly color: boolean;
-  /** Whether to use only ASCII. Absent: terminal and locale decide. */
+  /** Whether to use only ASCII. By default, the terminal and the locale decide. */
   readonly ascii?: boolean;
 };
 
@@ -45,7 +45,7 @@ export type SimOptions = {
   readonly shard?: Shard;
   /** The file that stores the results of --seeds. */
   readonly report?: string;
-  /** Report files whose results are added up. */
+  /** The report files whose results are to be added up. */
   readonly merge?: readonly string[];
   readonly swarm?: true;
   /** Whether to run a random walk (random steps, without a clock) instead of a timed run with random faults. */
@@ -55,11 +55,11 @@ export type SimOptions = {
   readonly keepGoing?: true;
   readonly cores?: number;
   readonly repeatEvery?: number;
-  /** Whether to reduce a seed that violates a property to a short scenario. */
+  /** Whether to turn the run of a failing seed into a short scenario. */
   readonly shrink?: true;
   /** The file for the short scenario. */
   readonly out?: string;
-  /** Names of broken versions, as the user typed them. Some names may be unknown. */
+  /** Names of broken versions of Paxos, as the user typed them. They have not been validated yet. */
   readonly quirk?: readonly string[];
 };
 

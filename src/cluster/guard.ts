@@ -1,6 +1,6 @@
 /**
- * Controls the guard (guard.sh): a small sh process that ends all processes of a run and removes its folder if this
- * process is killed.
+ * Controls the guard (guard.sh), a small sh process. If paxos-tui is killed, the guard ends all processes of the run
+ * and removes the run's folder.
  */
 import { spawn } from 'node:child_process';
 import type { KernelDropRule } from './kernel-loss.js';

@@ -102,7 +102,8 @@ export class WebSocketHub {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
         // Disconnects a viewer if waiting longer would not help. There are two cases:
-        // - Our send buffer is empty. Nothing is lost, since the kernel still delivers the bytes that it holds.
+        // - Our send buffer is empty. Disconnecting loses nothing, since the kernel still delivers the bytes that it
+        //   holds.
         // - Our send buffer has not changed since the last check. The viewer has stopped reading.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);

@@ -34,7 +34,7 @@ const journalLimits = { bytes: 2 ** 30, records: traceRecordsMax };
 const chunkBytes = 256 * 1024;
 /**
  * When the journal closes, it waits for slow listeners. It stops waiting if no listener has made progress for this
- * time.
+ * long.
  */
 const listenerProgressTimeoutMs = 1_000;
 

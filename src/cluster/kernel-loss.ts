@@ -1,14 +1,14 @@
 /**
  * Message loss in the kernel, by one iptables rule for each multicast group. The kernel drops a datagram for all
  * receivers at once. The rules are added before the first worker starts, and removed at the end of the run. If this
- * program is killed, the guard removes them.
+ * program is killed, the clean-up process (guard.sh) removes them.
  */
 import { execa } from 'execa';
 import { type MulticastGroup, groupNames } from '../paxos/groups.js';
 import type { FaultRule } from '../faults/settings.js';
 import type { Preset } from '../schema/preset.js';
 
-/** A firewall rule. The guard receives the same data, so that it can remove the rule. */
+/** A firewall rule. The clean-up process (guard.sh) gets the same data, so that it can remove the rule. */
 export type KernelDropRule = MulticastGroup & {
   /** The probability as iptables expects it, for example 0.1. */
   readonly probabilityText: string;
@@ -17,7 +17,7 @@ export type KernelDropRule = MulticastGroup & {
 export type PacketLossPlan =
   | {
       readonly ok: true;
-      /** The preset for the workers. The loss rule that the kernel takes over has been removed from it. */
+      /** The preset for the workers. Its loss rule has been removed, since the kernel now drops the messages. */
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
@@ -50,7 +50,7 @@ const isUniformLoss = (rule: FaultRule): boolean =>
 const isLossOnly = ({ duplicateRatio, delayMaxMs, reorderRatio, burst, isHeld }: FaultRule): boolean =>
   duplicateRatio === 0 && delayMaxMs === 0 && reorderRatio === 0 && burst === null && !isHeld;
 
-/** Adds the rule of a group. Throws an error of one sentence if the system refuses. */
+/** Adds the firewall rule for one multicast group. Throws a one-sentence error if the system refuses. */
 export const addDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-I', drop);
 export const removeDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-D', drop);
 

@@ -43,7 +43,7 @@ export type RunFolder = {
  * hint for people. It cannot identify the owner, since processes in different containers may have the same id.
  *
  * Version 0.1.0 used names without a kernel id. That version deletes a run folder if it cannot see the folder's
- * process. Our folders are safe from this, because their names do not match its pattern.
+ * process. It leaves newer folders alone, because it does not recognize their names.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -124,9 +124,7 @@ export function writeControlFile(runFolder: RunFolder, control: ControlFile): vo
   writeFileSync(runFolder.controlFilePath, `${JSON.stringify(control)}\n`, { mode: 0o600, flag: 'wx' });
 }
 
-/**
- * Returns the control file of the run that listens on this port. The result is null if this user can read no such file.
- */
+/** Returns the control file of the run that listens on this port, or null if none is found or readable. */
 export async function findControlFile(port: number): Promise<ControlFile | null> {
   for await (const { control } of findLiveRuns((url) => url.port === String(port))) return control;
   return null;
@@ -220,8 +218,8 @@ function isControlFile(value: unknown): value is ControlFile {
   return typeof url === 'string' && typeof controlToken === 'string' && typeof pid === 'number';
 }
 
-// A lock that shows whether its owner still runs. The owner listens on a socket file. The kernel releases the lock
-// however the process ends. This also works between containers, where process ids mean nothing.
+// A lock that shows whether its owner still runs. The owner listens on a socket file. The kernel releases the lock no
+// matter how the process ends. This also works between containers, where process ids mean nothing.
 
 type Lock = { release(): void };
 
@@ -231,7 +229,7 @@ type LockState = 'held' | 'free' | 'none';
 /** Maximum length of a socket address that every system accepts. Some systems cut longer ones without an error. */
 const socketPathBytesMax = 103;
 
-/** A lock's socket has this name at first. It is shorter than any final name, so it fits the length limit too. */
+/** A lock's socket file has this name at first. If the final name fits the limit on socket paths, so does this. */
 const temporarySocketName = 'new';
 
 /** Takes the lock. Returns null if the file system has no sockets or the path is too long. */
@@ -269,8 +267,8 @@ async function stateOfLock(path: string): Promise<LockState> {
     });
     visitor.once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') resolve('free');
-      // A paused owner accepts no connections. Then the connection fails because the queue is full (EAGAIN) or after a
-      // timeout, but the lock is still held.
+      // A paused owner accepts no connections. Connecting then times out or finds the queue full (EAGAIN), but the lock
+      // is still held.
       else resolve(code === 'EAGAIN' || code === 'ETIMEDOUT' ? 'held' : 'none');
     });
   });
@@ -293,7 +291,8 @@ function socketAddressFor(path: string): { readonly address: string; close(): vo
   }
 }
 
-// Starts the guard of a run. The guard starts before the run folder exists, and is the last process to exit.
+// Starts the guard, the process that cleans up after a run. It starts before the run folder exists, and is the last
+// process to exit.
 
 export function startRunFolderGuard(options: {
   readonly guardPath: string;
@@ -302,8 +301,8 @@ export function startRunFolderGuard(options: {
   /** Returns the journal, which gets a warning if the clean-up process exits unexpectedly. */
   readonly journal: () => Journal;
   /**
-   * The part of that warning that says what would be left behind if this program were killed, such as "the nodes may
-   * keep running".
+   * Completes the warning "the helper process ... has exited; if this program is killed, ...". For example: "the nodes
+   * may keep running".
    */
   readonly leftoverWarning: string;
 }): OrphanGuard {

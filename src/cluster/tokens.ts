@@ -32,7 +32,7 @@ export const recordStreamParameter = 'stream';
  * viewer may control the run if its header contains the control token. Any other connection is a worker, and its header
  * must contain the control token.
  *
- * `hasKey` means that the other side has proven that it knows the key of a cluster on several hosts, so it needs no
+ * `hasKey` means that the other side has proven that it knows the shared key of a multi-host cluster, so it needs no
  * token.
  */
 export function authorizeConnection(request: IncomingMessage, tokens: Tokens, hasKey = false): AdmissionDecision {

@@ -1,4 +1,4 @@
-/** A worker process with its control link and its exit. */
+/** A worker process: its control link, and how it exits. */
 import type { ChildProcess } from 'node:child_process';
 import { execa } from 'execa';
 import type { NodeId } from '../paxos/ballot.js';
@@ -12,12 +12,9 @@ import type { NodeFaults } from '../schema/node-faults.js';
 
 export type WorkerExit = { readonly code: number | null; readonly signal: string | null; readonly stderrTail: string };
 
-/**
- * Number of bytes that are kept of a worker's stderr. These are the last bytes, since they contain the reason for a
- * failure.
- */
+/** How many bytes of a worker's stderr are kept. We keep the last ones, since they contain the reason for a failure. */
 const stderrTailBytesMax = 2_000;
-/** Time for a worker to send its reports and exit. After this time it gets SIGTERM, and after twice this SIGKILL. */
+/** Time for a worker to send its reports and exit. It then gets SIGTERM, and after the same time again, SIGKILL. */
 const stopGraceMs = 1_000;
 /**
  * When a worker has exited, the kernel normally closes its link. If the link stays open without a frame for this time,
@@ -44,8 +41,8 @@ export class WorkerProcess {
   #stopTimer: NodeJS.Timeout | null = null;
 
   /**
-   * Starts the process, and registers it with `guard` (which kills orphans) before sending it its options. Throws a
-   * one-sentence error if no process can be started.
+   * Starts the process, registers it with `guard` (which kills orphans), and only then sends the worker's options.
+   * Throws a one-sentence error if no process can be started.
    */
   constructor(workerPath: string, options: WorkerOptions, guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>) {
     this.node = options.node;
@@ -138,7 +135,7 @@ function startWorker(workerPath: string): ChildProcess {
     stdio: ['pipe', 'ignore', 'pipe'],
     buffer: false,
     reject: false,
-    // execa must not kill the workers. That is the supervisor's job, or the guard's if this process is killed.
+    // execa must not kill the workers. That is the supervisor's job, or the job of guard.sh if this process is killed.
     cleanup: false,
     forceKillAfterDelay: false,
   });

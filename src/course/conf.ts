@@ -38,7 +38,7 @@ type GroupAddress = Pick<ProgramAddress, 'group' | 'ports'>;
 export type ProgramConventions = {
   /** Returns the command with which the harness starts a program. `conf` is the path of the program's configuration. */
   readonly startCommand: (role: GroupName, id: number, conf: string) => readonly string[];
-  /** Returns the name of a program for messages to the user. */
+  /** Returns a program's name, as shown to the user. */
   readonly programNameOf: (role: GroupName) => string;
   /**
    * The path at which a program expects its configuration, within the program's folder. Null if the command contains
@@ -58,7 +58,7 @@ export type ProgramConventions = {
 
 type ScriptNames = { readonly [Name in GroupName]: string };
 
-/** Returns the conventions for the years in which the course used shell scripts. `conf` is the text of paxos.conf. */
+/** Returns the conventions for the course edition that uses shell scripts. `conf` is the text of paxos.conf. */
 export const shellScriptConventions = (scripts: ScriptNames, conf: string): ProgramConventions => ({
   startCommand: (role, id, path) => [`./${scripts[role]}`, String(id), path],
   programNameOf: (role) => scripts[role],
@@ -84,7 +84,7 @@ export function pythonConventions(conf: string | null): ProgramConventions {
     fixedConfPath,
     confTextFor: (address, acceptorsMax) => jsonConfWithAddresses(conf, address, acceptorsMax),
     pkillPattern: () => `python3 ${pythonMainPath}`,
-    // Clients of this edition also listen, so that they can measure how soon a value is learned.
+    // In this edition of the course, clients also listen, so that they can measure how soon a value is learned.
     clientListenGroup: 'learners',
     scripts: [],
   };

@@ -15,7 +15,7 @@ export type ProgramAddress = {
   readonly own: GroupName;
 };
 
-/** Returns the address on which the relay receives the datagrams that a program sends to its own role. */
+/** Returns the address at which the relay receives a program's datagrams to its peers (programs of the same role). */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =

@@ -23,13 +23,14 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 type RelayedProgram = ProgramAddress & {
   /**
-   * The relay's stand-in for this program. The relay forwards the program's datagrams through this socket. So the other
-   * programs see this socket as the sender, and their replies arrive here.
+   * The socket that represents the relayed program to the other programs. The relay forwards the program's datagrams
+   * through it, so the others see this socket as the sender, and their replies arrive here.
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program sends to its own role, such as from proposer to proposers. This socket uses the program's
-   * port, so the relay opens it second: a program without port sharing could not bind the port otherwise.
+   * Receives what the program sends to its own role, such as from proposer to proposers. This socket shares the
+   * program's port. The relay opens the socket only once the program is listening, since a program without port sharing
+   * cannot bind a port that is in use.
    */
   ownRoleSocket: Socket | null;
   /** The address from which the program sent last. */
@@ -298,8 +299,8 @@ type UdpListener = {
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 
 /**
- * Returns all UDP sockets, or null on systems other than Linux. Java listens with IPv6 sockets, which also receive
- * IPv4.
+ * Returns all UDP sockets, or null on systems other than Linux. IPv6 sockets are included, since Java uses them even to
+ * receive IPv4.
  */
 function readUdpListeners(): readonly UdpListener[] | null {
   const tables = ['/proc/self/net/udp', '/proc/self/net/udp6'].flatMap((path) => {

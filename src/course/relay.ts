@@ -1,6 +1,6 @@
 /**
- * Starts the relay process. It runs in a separate network namespace if this user may create one, else in the network of
- * this machine.
+ * Starts the relay process. It runs in a separate network namespace if the user is allowed to create namespaces.
+ * Otherwise it uses this machine's network.
  */
 import { execa } from 'execa';
 import { localAddresses } from '../hosts/host-addresses.js';

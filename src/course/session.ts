@@ -64,8 +64,8 @@ type HostedDatagram = {
 type CourseOptions = HostedRunOptions & { readonly relayPath: string };
 
 /**
- * Time limit until a program listens. The limit is long, since many programs may start a Java virtual machine at the
- * same time.
+ * How long a program may take to start listening. The limit is long, since many programs may start a Java virtual
+ * machine at the same time.
  */
 const listenTimeoutMs = 20_000;
 /** Time to keep running after all values are learned, to catch a learner that prints a value twice. */
@@ -90,11 +90,11 @@ class CourseSession {
   #relay: Relay | null = null;
   #onRelayOpened: (problem: string | null) => void = () => {};
   #plannedKills: readonly PlannedKill[];
-  /** Number of clients that have not received all of their values yet. */
+  /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
   /** Roles whose members send datagrams to their own role. */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
-  /** The warning that a learner has received messages and printed nothing; null if there was none. */
+  /** The warning that a learner has received messages and printed nothing; null if no warning was given. */
   #silence: { readonly learner: CourseNode; readonly warning: string } | null = null;
   #isFinished = false;
 
@@ -341,7 +341,7 @@ class CourseSession {
 
   /**
    * Waits one second, starts the learner, and waits another second. So the learner starts between the first and the
-   * second client, as in the harness.
+   * second client, as in the course's own test harness.
    */
   async #startLateLearner(): Promise<void> {
     await this.#run.sleepLoadAdjusted(1_000);
@@ -365,7 +365,7 @@ class CourseSession {
       const effects = batch.map(
         (operation): Effect => ({ type: 'invoke', session: 0, sequence: client.submittedValueCount++, operation }),
       );
-      // Records the submission before writing the values, so that it precedes every step that they cause.
+      // Records the submission before writing the values, so that it comes first in the trace, ahead of its effects.
       this.#run.traceReporter.reportStep(client, { type: 'act' }, effects, null);
       program.write(batch.map((value) => `${textOfBytes(value)}\n`).join(''));
       if (valuesPerSecond !== null) await this.#run.sleep(1_000 / Math.min(valuesPerSecond, 100));
@@ -410,7 +410,7 @@ class CourseSession {
 
   /** Warns if no learner prints anything. The usual reason is that the programs do not flush their output. */
   #warnAboutSilence(): void {
-    // A single silent learner may just have missed its values. So the warning needs all learners to be silent.
+    // A single silent learner may just have missed the messages. So we warn only if all learners are silent.
     const isSilent = this.#nodesOf('learners').every(({ printedLineCount, isUp }) => printedLineCount === 0 && isUp);
     if (!isSilent || this.#silence !== null || !this.#isDecidable) return;
     const receivedBy = ({ node }: CourseNode): number => this.#view.nodes.get(node)?.receivedMessages ?? 0;
@@ -545,8 +545,8 @@ class CourseSession {
  */
 const lowPriorityCommand = ['nice', '-n', '10'];
 /**
- * The command that runs a script. A shell is needed for scripts without an interpreter line (#!), as in the harness.
- * The option --norc is necessary, since bash reads the user's settings if its input is a socket.
+ * The command that runs a script. It uses a shell, as the course's own test harness does, so that scripts without a #!
+ * line work. A script's standard input is a socket, which would make bash read ~/.bashrc; --norc prevents that.
  */
 const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['/bin/sh']), '-c', 'exec "$0" "$@"'];
 /** Number of values written to a client at once when there is no rate limit. Each batch is one trace record. */

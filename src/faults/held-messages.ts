@@ -11,7 +11,8 @@ export type HeldMessages<Item> = {
   /** Adds a message. Returns false if the list is full; the message is then lost. */
   add(key: MessageKey, item: Item): boolean;
   /**
-   * Releases the first copy of a message. Returns false if no copy is held, or if there is no room for another copy.
+   * Delivers, drops or duplicates the first held copy of a message. Returns false if no copy is held, or if the list is
+   * too full for a duplicate.
    */
   release(key: MessageKey, how: ReleaseAction): boolean;
 };

@@ -136,8 +136,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends the workload's `lastRequests`; used if it has no `finalRead`. `able` lists the nodes that currently serve
-   * requests. Only they are asked, since a follower would just refuse, which proves nothing.
+   * Sends `lastRequests`, for workloads that have no `finalRead`. `able` lists the nodes that currently serve requests.
+   * Only they are asked, since a follower would just refuse, which proves nothing.
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;

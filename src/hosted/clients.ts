@@ -24,7 +24,7 @@ type PendingRequest = {
 /** Time after which the outcome of a request counts as unknown, even if an answer arrives later. */
 const answerTimeoutMs = 5_000;
 
-// Answers that the client records if the program gave none.
+// The answers that a client records if the program gave none.
 const timeoutAnswer: MessageBody = { type: 'error', code: 0, text: `no answer within ${answerTimeoutMs / 1_000} s` };
 const programExitedAnswer: MessageBody = { type: 'error', code: 13, text: 'the program ended before it answered' };
 const notRunningAnswer: MessageBody = {
@@ -59,8 +59,9 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last request that timed out. If its answer arrives while the next request is pending, the program is
-   * one request behind. The id is 0 if the program had other traffic before the timeout; see `#handleTimeout`.
+   * The id of the last request that timed out. If its answer arrives during the next request, the program probably
+   * prints each answer only when its next message arrives. The id is 0 if the program sent or received any other
+   * message before the timeout; see `#handleTimeout`.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -153,7 +154,7 @@ export class HostedClient {
     const asked = this.#pending;
     if (asked === null) return;
     // Some programs print an answer only when their next message arrives, so they are always one request behind. We can
-    // detect this only if the request was the program's only traffic, in or out, until the timeout.
+    // detect this only if the program neither sent nor received any other message before the timeout.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -1,6 +1,6 @@
 /**
- * The processes of hosted programs. This file starts, signals, restarts and ends the processes, and records how each
- * one ends. Messages are handled in hosted-session.ts and course/session.ts.
+ * The processes of hosted programs (the user's programs under test). This file starts, signals, restarts and ends the
+ * processes, and records how each one ends. Messages are handled in hosted-session.ts and course/session.ts.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../schema/session.js';
@@ -132,7 +132,7 @@ export class HostedPrograms<Node extends ProgramNode> {
     return requestAccepted;
   }
 
-  /** Kills the node's process if it runs. Then it calls `start`, which launches the next process. */
+  /** Kills the node's process if it is running, and then calls `start` to launch the next one. */
   async restart(node: Node, start: (node: Node) => Promise<StartFailure | null>): Promise<SessionAnswer> {
     const { run } = this.#options;
     const { incarnation, program } = node;

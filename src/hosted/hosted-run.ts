@@ -21,7 +21,7 @@ export type HostedRunOptions = {
   readonly readProcessorTimes?: () => ProcessorTimes | null;
 };
 
-/** Interval between checks whether a slow program is still starting up. */
+/** How often we check whether a slow program is still starting up. */
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
@@ -199,7 +199,7 @@ export class HostedRun {
     this.note('info', `${withdrawnWarningPrefix}${warning}`);
   }
 
-  /** Finishes the part of the run that the checker judges. `how` is the reason, as the beginning of a sentence. */
+  /** Finishes the part of the run that the checker judges. `how` says why, and is used to begin a sentence. */
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;

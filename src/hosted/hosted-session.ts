@@ -452,7 +452,7 @@ class HostedSession {
     await this.cluster.request({ type: 'faults', rules: [], groups: [] });
     for (const node of this.#programs.nodes) {
       if (node.program?.isPaused === true) await this.cluster.request({ type: 'resume', node: node.node });
-      // A program that is just being killed is restarted, too.
+      // A program that is being killed right now is restarted, too.
       if (node.program === null || node.program.requestedEnd !== null) await this.#restart(node, false);
     }
     await this.#load.waitForAnswers();

@@ -37,7 +37,7 @@ export class MachineLoad {
   #busy: BusyTime = { busyMs: 0, passedMs: 0 };
   #shortage: 'ours' | 'theirs' | null = null;
 
-  /** `read` returns null if the system does not report the times. The clock then always runs at full speed. */
+  /** `read` returns null if the system does not report processor times. The clock is then not adjusted for load. */
   constructor(read: () => ProcessorTimes | null, nowMs: () => number) {
     this.#read = read;
     this.#nowMs = nowMs;
@@ -84,8 +84,8 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
 
 /**
  * Returns the share of processor time, from 0 to 1, that other software took away from the hosted programs. Idle time
- * is subtracted, since the programs could have used it. For example, if other software used 60% and 10% was idle, the
- * result is 0.5.
+ * is subtracted, since the programs could have used it. For example, if other software used 60% of the time and the
+ * processors were idle for 10%, the result is 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;

@@ -3,7 +3,7 @@
  * delayed, by the same rules as between the nodes of a simulation. The random numbers come from the seed.
  *
  * Network-wide faults do not affect messages from or to clients. A client message is lost or delayed only if a fault
- * names its sender or its receiver. Otherwise, the programs alone are responsible for what clients observe.
+ * names its sender or its receiver. Without such a fault, the programs alone are responsible for what clients observe.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../faults/fate.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../faults/held-messages.js';
@@ -35,7 +35,7 @@ export type NetworkOptions<Mail extends Envelope> = {
   readonly traceReporter: Pick<TraceReporter, 'reportMessageFate'>;
   readonly isClient: (node: NodeId) => boolean;
   readonly deliver: (envelope: Mail) => void;
-  /** Returns the message type as the program names it. Rules can refer to it. */
+  /** Returns the message type as the program names it. Fault rules can match on this type. */
   readonly messageTypeOf: (envelope: Mail) => string;
 };
 

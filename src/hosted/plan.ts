@@ -1,4 +1,4 @@
-/** The plan of a hosted run, as the command line defines it, and the preset at the beginning of its recording. */
+/** The plan of a hosted run, as given on the command line. Also builds the preset that begins the run's recording. */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../paxos/hosted.js';
@@ -9,9 +9,9 @@ import { serviceNames } from './services.js';
 import type { WorkloadSizes } from './workloads.js';
 
 export type HostedRunPlan = {
-  /** The program as the user typed it, for messages. */
+  /** The program as the user typed it. Used in texts for the user. */
   readonly bin: string;
-  /** The program as a path, or as a name that is searched in PATH. */
+  /** The program as a path, or as a name that is looked up in PATH. */
   readonly command: string;
   readonly commandArguments: readonly string[];
   /** Warnings about problems that did not prevent the program from starting. */

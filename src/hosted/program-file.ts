@@ -22,8 +22,8 @@ export function isExecutable(file: string): boolean {
 }
 
 /**
- * Warns about files without execute permission. The run works anyway, but the user should know, since archives often
- * lose this permission.
+ * Warns about files without execute permission, which is often lost in archives. The run works anyway, but the user
+ * should know.
  */
 export const notExecutableWarning = (names: readonly string[], files = names): string =>
   `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, but this run works anyway. ` +
@@ -40,12 +40,12 @@ type ScriptFirstLine = {
   readonly hasWindowsLineEnd: boolean;
 };
 
-/** Number of bytes read to find a script's `#!` line. This is more than operating systems read for it. */
+/** Number of bytes read to find a script's `#!` line. Operating systems allow only shorter lines. */
 const fileHeadBytes = 512;
 
 /**
  * Reads the first line of a script, such as #!/usr/bin/env python3, which names its interpreter. 'no line' stands for a
- * text without such a line. The result is null if the file is not a text or cannot be read.
+ * text file without such a line. The result is null if the file is binary or cannot be read.
  */
 export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null {
   const head = readFileHead(file);

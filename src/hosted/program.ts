@@ -1,6 +1,6 @@
 /**
- * The process of one hosted program, in its own process group. Only programs that the command line names are started.
- * Their output is untrusted, so its length is limited.
+ * The process of one hosted program, in its own process group. We start only programs given on the command line. Their
+ * output is untrusted, so its length is limited.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
@@ -188,8 +188,8 @@ export class Program {
   }
 
   /**
-   * Returns a hint to append to the warning that the program prints nothing. The hint is for a Python program whose
-   * user has set PYTHONUNBUFFERED, which hosted programs do not inherit. In all other cases it is empty.
+   * Returns a hint for the warning that the program prints nothing. Hosted programs do not inherit PYTHONUNBUFFERED.
+   * The hint is empty unless the user has set this variable and the program runs Python.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';

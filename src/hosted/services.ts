@@ -98,8 +98,8 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Only the newest values of a key are kept. If the reader's view is older than all of them, it moves forward to
-      // the oldest value that is kept.
+      // Only the newest values of a key are kept. If the reader's view is older than all of them, the view moves
+      // forward to the oldest value that is kept.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

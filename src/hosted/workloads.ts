@@ -112,7 +112,7 @@ function createRegisterWorkload(random: Random): HostedWorkload {
       const { key } = use;
       const draw = random.between(0, 3);
       if (draw < 2) return { type: 'read', key };
-      // Each value is written only once, so that a read value identifies the operation that wrote it.
+      // Each value is written only once, so that the result of a read identifies the write that it saw.
       if (draw === 2 || !known.has(key)) return { type: 'write', key, value: nextValue++ };
       return { type: 'cas', key, from: known.get(key), to: nextValue++ };
     },

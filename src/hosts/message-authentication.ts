@@ -31,7 +31,7 @@ const recipientOffset = sequenceNumberOffset + sequenceNumberBytes;
 const partIndexOffset = recipientOffset + incarnationIdBytes;
 export const headerBytes = partIndexOffset + 2;
 
-/** Length of the incarnation id prefix by which senders are looked up. Two ids hardly ever share a prefix. */
+/** Senders are looked up by this many leading bytes of their incarnation id. Two ids hardly ever share a prefix. */
 const incarnationPrefixBytes = 6;
 
 /** A placeholder for an incarnation id that is not known yet. */
@@ -41,8 +41,8 @@ export const versionHeader = Buffer.from([...magic, protocolVersion]);
 
 const rememberedSendersMax = 2_048;
 /**
- * Number of sequence numbers that a receiver remembers for each sender, to detect replays. A datagram that arrives this
- * many numbers late may be mistaken for a replay. In practice, datagrams are not reordered that much.
+ * To detect replays, a receiver remembers this many sequence numbers per sender. A datagram that is overtaken by this
+ * many later ones may be mistaken for a replay. In practice, datagrams are not reordered that much.
  */
 const replayWindow = 512;
 /** The nonce. Its first bytes are always zero. */
@@ -57,8 +57,8 @@ type SenderState = {
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
-   * When this sender's latest datagram arrived. The "time" is a counter that datagrams from all senders increment. If
-   * there are too many senders, the one with the lowest value is forgotten.
+   * When this sender's latest datagram arrived, measured by a running count of datagrams from all senders. If there are
+   * too many senders, the one with the lowest value is forgotten.
    */
   lastUsed: number;
 };
@@ -92,7 +92,7 @@ type OutgoingDatagramPart = {
 type MessageAuthentication = {
   /** The random id that this process picked when it started. */
   readonly incarnationId: Buffer;
-  /** Authenticates a datagram. Returns it in pieces, which must be sent one after the other as a single datagram. */
+  /** Authenticates a datagram. Returns a list of buffers, which must be sent together as a single datagram. */
   authenticate(said: OutgoingDatagramPart): readonly Uint8Array[];
   /** Checks a datagram. Returns its content, or the reason to refuse it. */
   verify(bytes: Buffer): VerifiedDatagram | 'other key' | 'repeated';
@@ -169,7 +169,7 @@ function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   return true;
 }
 
-/** Whether this is an authenticated datagram of another program version, whose tag cannot be checked. */
+/** Whether the datagram has our format but comes from another program version, so that we cannot check its tag. */
 export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
   hasMagic(bytes) && bytes[magic.length] !== protocolVersion;
 

@@ -72,7 +72,7 @@ const noticePartCount = 255;
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
-/** Maximum number of remembered senders other than replicas. It needs a limit, since clients come and go. */
+/** Maximum number of remembered senders other than replicas. A limit is needed, since clients come and go. */
 const unknownSendersMax = 1_024;
 /**
  * Interval between lookups of a host's name. The lookups are repeated, since some names become known only when their

@@ -17,9 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule builds only on schedules that are at least this many numbers earlier: schedule 20 may build on schedules 0
- * to 4. So this many can run in parallel, and it does not matter which finishes first: a seed gives the same search on
- * every machine.
+ * A schedule may build only on schedules whose number is lower by at least this much. For example, schedule 20 may
+ * build on schedules 0 to 4. So 16 schedules can run in parallel and finish in any order, and a seed still gives the
+ * same search on every machine.
  */
 export const scheduleDistance = 16;
 

@@ -43,8 +43,8 @@ export type Habits = {
 /** Time without output after which a program counts as permanently silent. */
 const patienceMs = 5_000;
 /**
- * Shortens the wait for programs with timers. If the longest measured wait for a timer's message was 100 ms
- * (`longestPauseMs`), we wait at most 4 * 100 ms from then on, and never longer than `patienceMs`.
+ * Shortens `patienceMs` once we know how slow a program's timers are. If idle programs took at most 100 ms to send a
+ * message on their own (`longestPauseMs`), we wait only 4 * 100 ms from then on.
  */
 const patiencePauses = 4;
 /**
@@ -57,7 +57,10 @@ const shrunkSchedulesMax = 2;
 const furtherSchedules = 16;
 
 export class Hunt {
-  /** The shortest schedule that has failed on new processes so far. It is the result if the hunt is cut short. */
+  /**
+   * The shortest schedule so far that also failed with freshly started programs. It is the result if the hunt is cut
+   * short.
+   */
   shortest: FailedSchedule | null = null;
   readonly #program: HuntedProgram;
   readonly #explorer: Explorer;

@@ -1,6 +1,6 @@
 /**
  * A cluster of hosted programs in which nothing happens by itself. It performs one command after the other, and waits
- * after each until the programs are silent. The checker judges the observations of clients as in every hosted run.
+ * after each until the programs are silent. As in every hosted run, the checker judges what the clients observed.
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -33,9 +33,9 @@ export type HuntedProgram = {
   /** The working folder, with a subfolder for each node of each cluster. */
   readonly folder: string;
   readonly environmentMarker: string;
-  /** How long to wait for a message, for example from a timer, once all programs are idle. */
+  /** Once all programs are idle, how long to wait for one to send a message on its own, such as when a timer fires. */
   patienceMs: number;
-  /** The longest time that idle programs took to send a message. 0 if none has sent one on its own yet. */
+  /** The longest wait so far until an idle program sent a message on its own. 0 if this has not happened yet. */
   longestPauseMs: number;
 };
 
@@ -82,7 +82,7 @@ export class HuntedCluster {
   trace: TraceRecord[] = [];
   failure: Failure | null = null;
   runCount = 0;
-  /** Requests with their answers. The code that chooses the next requests reads and empties this list. */
+  /** Requests with their answers. The request generator consumes this list when it chooses new requests. */
   answered: { readonly client: number; readonly request: MessageBody; readonly answer: MessageBody }[] = [];
   readonly #program: HuntedProgram;
   /** The folder of this cluster. Its name is unique among the clusters of a hunt. */
@@ -90,7 +90,7 @@ export class HuntedCluster {
   readonly #participants: ReadonlyMap<string, NetworkParticipant>;
   #services: ReadonlyMap<string, Service> = new Map();
   #judge = createJudge(false);
-  /** What happened since the last command: the messages that were sent, and a description of each other event. */
+  /** What happened since the last command: the messages that were sent, and a description of every other event. */
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
@@ -160,8 +160,8 @@ export class HuntedCluster {
   /**
    * Performs a command of the schedule. Returns it with the programs' reactions, or null if it is impossible. A command
    * names a message by sender, receiver and `words`, such as "write key 3, value 4". If no message has these words, the
-   * oldest message of the same type is taken. That happens if the programs draw random numbers, or if earlier commands
-   * were removed from the schedule.
+   * oldest message of the same type is taken. The words can differ if the programs draw random numbers, or if earlier
+   * commands were removed from the schedule.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;

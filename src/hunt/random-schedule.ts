@@ -1,7 +1,8 @@
 /**
- * Plays a random schedule, choosing each command as it goes. A schedule has no clock: time is the number of commands so
- * far, such as "deliver" or "kill". Each message gets a random delay, and the message that is due first is delivered
- * next. Most delays are short and a few are very long, since many consensus bugs need a message that arrives very late.
+ * Plays a random schedule, choosing each command as it goes. A schedule has no clock: time is the number of commands
+ * (such as "deliver" or "kill") played so far. Each message gets a random delay, and the message that is due first is
+ * delivered next. Most delays are short and a few are very long, since many consensus bugs need a message that arrives
+ * very late.
  */
 import type { Random } from '../faults/random.js';
 import type { HostedWorkload } from '../hosted/workloads.js';
@@ -95,7 +96,7 @@ export async function playRandomSchedule(
     planned.push({ due, command });
   };
   // At least half of the schedules have just two requests: most consensus bugs need no more, and further requests would
-  // hide them.
+  // hide these bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests come at about the same time. Later ones follow each other after random gaps.

@@ -19,7 +19,7 @@ const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /** If a program's threads are still running this long after a message, we assume that they never sleep. */
 const awakeMsMax = 500;
-/** If a program never sleeps, we wait this long after each message, and then assume that it has finished. */
+/** If a program's threads never sleep, we assume that it has processed a message after this long. */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {

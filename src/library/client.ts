@@ -116,9 +116,9 @@ class PendingRequests {
   /** A random id, which distinguishes the requests of this client from the requests of all other clients. */
   readonly #clientId = crypto.randomUUID();
   #count = 0;
-  /** The reason why no further request can be sent; else null. */
+  /** The reason why no further request can be sent, or null if requests can still be sent. */
   #lostReason: string | null = null;
-  /** The reason why the nodes refused datagrams of this client; else null. */
+  /** The reason why the nodes refused datagrams of this client, or null if they refused none. */
   #refusalHint: string | null = null;
   readonly #answers = new AnswerFinder({
     onAnswered: (id, result) => this.#take(id)?.resolve(result),
@@ -252,9 +252,8 @@ class AnswerFinder {
   }
 
   /**
-   * Matches an operation that a client node has started to the request that caused it. The operation may be worded
-   * differently: the client node may put "say" before a chat message, or turn "add r3" into "add 3" in a membership
-   * change.
+   * When a client node starts an operation, finds the request that caused it. The operation may be worded differently:
+   * the client node may put "say" before a chat message, or turn "add r3" into "add 3" in a membership change.
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

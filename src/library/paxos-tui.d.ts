@@ -1,6 +1,6 @@
 /**
- * The exports of `import ... from 'paxos-tui'`. The package contains this file unchanged, so it imports nothing.
- * docs/library.md has an example of each export.
+ * The exports of `import ... from 'paxos-tui'`. This file is copied into the package as it is, so it must not import
+ * anything. docs/library.md has an example of each export.
  */
 
 /**
@@ -17,13 +17,11 @@ export function connect(options?: ConnectOptions): Promise<Client>;
 
 export interface SimulateOptions<State = unknown> {
   /**
-   * The name of a preset such as `run2`, a file that describes a cluster, or the content of a preset. Default:
+   * One of three things: a preset's name (such as `run2`), the path of a cluster file, or a preset object. Default:
    * `replicas`
    */
   readonly preset?: string | object;
-  /**
-   * The state machine that the replicas of a log execute in place of the preset's app, or the file that contains it.
-   */
+  /** A state machine, or the path of a file that contains one. The replicas execute it in place of the preset's app. */
   readonly app?: StateMachine<State> | string;
   /** Your own protocol, or the file that contains it. This protocol runs in place of the preset. */
   readonly protocol?: Protocol | string;

@@ -41,7 +41,7 @@ export function readPreset(
   return checked.preset;
 }
 
-/** Adds a title and a description to a preset from a program, since such presets may lack them. */
+/** Adds a title and a description to a preset, since a preset that a program passes in may lack them. */
 const presetOfData = (data: object): UncheckedPresetResult => ({
   ok: true,
   uncheckedPreset: {

@@ -8,7 +8,7 @@ import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.
 
 export type TunneledSockets = {
   open(port: number, onDatagram: (arrival: ReceivedDatagram) => void): UdpSocket;
-  /** Delivers the datagram in the body of a JSON message. Returns false if the body contains no datagram. */
+  /** Extracts the datagram from a JSON message body and delivers it. Returns false if the body contains no datagram. */
   handleDatagramBody(body: { readonly [field: string]: unknown }): boolean;
 };
 

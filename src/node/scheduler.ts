@@ -23,8 +23,8 @@ export type Scheduler = {
   /** Delays a datagram by `delayAt(pace)`, which is computed again whenever the pace (the speed setting) changes. */
   hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
   /**
-   * Stretches or shrinks the remaining waits in proportion to the new pace. If a datagram has no delay at the new pace,
-   * it is delivered at once.
+   * Stretches or shrinks the remaining waits in proportion to the new pace (the speed setting). If a datagram has no
+   * delay at the new pace, it is delivered at once.
    */
   setPace(pace: Pace): void;
   readonly pace: Pace;
@@ -89,9 +89,9 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones overdue timers, so that the datagrams just read from the socket are handled first. At a slower pace,
-   * every datagram gets an artificial delay before it is delivered. So each overdue timer is postponed once, by the
-   * longest such delay.
+   * Postpones overdue timers, so that the datagrams just read from the socket are handled first. In slow motion, every
+   * datagram is held for up to `baseDelayMaxMs`, so an overdue timer would overtake it. Each overdue timer is therefore
+   * postponed once, by `baseDelayMaxMs`.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -136,8 +136,8 @@ function remainingWaitMs(wait: ScheduledWait, nowMs: number, before: Pace, after
 }
 
 /**
- * A queue ordered by time. If a datagram and a timer are due at the same time, the datagram comes first. Otherwise the
- * item that was added first comes first.
+ * A queue ordered by time. If a datagram and a timer are due at the same time, the datagram comes first. Other ties go
+ * to the item that was added first.
  */
 function createWaitQueue() {
   let waits: ScheduledWait[] = [];

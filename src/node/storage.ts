@@ -74,7 +74,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     append,
     writeTornBatch: (records) => {
       // While `isPaying` is set, the disk is still writing the records that it had kept in memory. A torn batch would
-      // overwrite them, so we skip it.
+      // overwrite them, so we do not write one.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -1,4 +1,4 @@
-/** Creates the elements of the page. Texts of users become text nodes, so they cannot become markup. */
+/** Creates the elements of the page. User-supplied text goes into text nodes, so it cannot become markup. */
 const svgNames: ReadonlySet<string> = new Set(['svg', 'g', 'line', 'path', 'circle', 'text']);
 
 type Attributes = { readonly [name: string]: string | number | null };

@@ -1,4 +1,4 @@
-/** The page of a run. The user moves through its events, and can change a simulation. */
+/** The page of a run. The user steps through its events, and can rerun a simulation with changes. */
 import type { NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
 import type { TraceRecord } from '../schema/trace.js';

@@ -1,6 +1,4 @@
-/**
- * The data that the page shows of a run: its processed records, the rows of the diagram, and the arrows between them.
- */
+/** What the page shows about a run: the processed records, the diagram's rows, and the arrows between the rows. */
 import type { Verdict } from '../checker/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
@@ -37,8 +35,8 @@ export type RunStory = {
   /** Returns the row of an event, or the last row before it. */
   rowAt(event: number): number;
   /**
-   * Returns the event of a record that proves a violation. The result is null if the recording does not contain this
-   * event.
+   * Given the position of a record cited as evidence of a violation, returns its event. Returns null if the recording
+   * does not contain the event.
    */
   eventOf(place: RecordPlace): number | null;
 };

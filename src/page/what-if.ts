@@ -1,7 +1,7 @@
 /**
  * Simulates the run again with the user's changes. The page contains paxos-tui's protocol code and checker, and repeats
  * the run from its preset and seed. Even without changes, the repeated run may differ from the recording at some event.
- * The user can make changes only up to that event.
+ * The user can make changes only up to the first difference.
  */
 import { createExpectation } from '../checker/expectation.js';
 import { createMachine } from '../paxos/machine.js';
@@ -16,7 +16,7 @@ import { allNodes, type ClusterLayout, labelOf } from '../paxos/configuration.js
 type Change = { readonly event: number; readonly request: SessionRequest };
 
 export type WhatIf = {
-  /** The last event after which changes are possible. */
+  /** The latest event at which the user can branch off with a change. */
   readonly lastEvent: number;
   /** Simulates the run with these changes, in order. A change that the dashboard would refuse is refused here, too. */
   branch(changes: readonly Change[]): Promise<Branch>;

@@ -3,7 +3,7 @@
  */
 
 export const appNames = ['kv', 'chat', 'bank', 'register'] as const;
-/** All apps that a replica can run. `custom` is a state machine of the user; see log/apps/custom.ts. */
+/** All apps that a replica can run. `custom` is a user-written state machine; see log/apps/custom.ts. */
 export const allAppNames = [...appNames, 'custom'] as const;
 export type AppName = (typeof allAppNames)[number];
 
@@ -16,9 +16,9 @@ export type App<State> = {
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * Fast path of `execute`: executes the operation from `start` to `end` of a longer text without copying it. The text
-   * contains only printable ASCII characters and no double quote (`isAsciiWithoutQuotes`). Returns null if the
-   * operation needs `execute`. The state may keep slices of `text` until the next `save`, which copies them.
+   * Fast path of `execute`: executes the operation `text.slice(start, end)` without copying it. The text contains only
+   * printable ASCII characters and no double quote (`isAsciiWithoutQuotes`). Returns null if the operation needs
+   * `execute`. The state may keep slices of `text` until the next `save`, which copies them.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

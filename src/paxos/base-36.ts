@@ -25,7 +25,7 @@ const paddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => num
 const unpaddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => number.toString(36));
 const cachedLeadingDigits = { number: 1, text: '1' };
 
-/** Same as `toString(36)` for integers from 0, but faster for consecutive numbers. */
+/** Same as `toString(36)` for non-negative integers, but faster for consecutive numbers. */
 export function formatBase36(number: number): string {
   if (number < cachedNumberCount) return unpaddedTexts[number] ?? number.toString(36);
   const before = Math.floor(number / cachedNumberCount);

@@ -1,9 +1,10 @@
 /**
- * Commands and their results, and the texts that carry them.
+ * Commands and their results, and how they are encoded as strings.
  *
- * The value of a slot is a batch text: commands in a row, each as `session.sequence.acknowledgedUpTo:length:operation`.
- * Numbers are in base 36, and the length counts UTF-16 units. The empty text is the no-op. The client formats the
- * commands, and the leader concatenates them into a batch. Acceptors store a batch without parsing it.
+ * The value of a slot is a batch text: a concatenation of commands, each written as
+ * `session.sequence.acknowledgedUpTo:length:operation`. Numbers are in base 36, and the length counts UTF-16 units. The
+ * empty text is the no-op. The client formats the commands, and the leader concatenates them into a batch. Acceptors
+ * store a batch without parsing it.
  */
 import { formatBase36, lastParsedNumber, parseBase36Until } from './base-36.js';
 import { update } from './update.js';
@@ -32,7 +33,7 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Size limit for a message with several batch texts (accept, promise, decisions). Each text counts with its
+ * Size limit for a message with several batch texts (accept, promise, decisions). A text's size is its
  * `batchLengthOnWire`. Within this limit the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;

@@ -22,7 +22,7 @@ export type ClusterLayout = {
   readonly acceptors: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** Display names by node id, such as Ann. Screens show them instead of the usual labels. */
+  /** The names to display, such as Ann, indexed by node id. Screens show them instead of the usual labels. */
   readonly names?: readonly string[];
   /** The quorum size of a single-decree cluster, if it is not a majority. */
   readonly quorum?: number;
@@ -49,8 +49,8 @@ export type ClusterLayout = {
 };
 
 /**
- * Settings for students' programs from the multicast course (docs/multicast.md), which implement an atomic broadcast
- * themselves. Only their output and their datagrams can be observed.
+ * Settings for students' programs from the multicast course (docs/multicast.md). These programs implement an atomic
+ * broadcast themselves. Only their output and their datagrams can be observed.
  */
 export type MulticastCourseSettings = {
   /** Maximum number of acceptors. A quorum is a majority of this number. */
@@ -135,7 +135,7 @@ export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => d
 
 /**
  * Whether the cluster has nodes that vote. False only for a single-decree cluster without acceptors. The other
- * protocols always give true, because their layout need not list the voters.
+ * protocols always give true, because they may have voters that their layout does not list.
  */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
@@ -244,7 +244,7 @@ export function layoutDigest(configuration: ClusterLayout): number {
 /**
  * Returns a node's label on screens and in event logs: the role's first letter and the id, such as p0, a4, l7 or c11.
  * The label of a node with several roles begins with n, as in n3. If the nodes have names, the label is the name. In an
- * atomic broadcast ids count from 1 in each role.
+ * atomic broadcast, ids start at 1 in each role.
  */
 export function labelOf(configuration: ClusterLayout, node: NodeId): string {
   const name = configuration.names?.[node];

@@ -17,10 +17,13 @@ export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
    * Restarts the ring election, unless the node has received an election message since the timer was set. `heard` is
-   * the number of election messages that it had received by then.
+   * the number of election messages that the node had received when the timer was set.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
-  /** The winner of the ring election resends role or START messages to nodes that have not acknowledged them. */
+  /**
+   * The winner of the ring election resends its role assignments or START messages to nodes that have not acknowledged
+   * them.
+   */
   | {
       readonly type: 'announce-resend';
       readonly election: number;
@@ -136,7 +139,7 @@ export type Effect =
       readonly proposal: Proposal;
       readonly adoptedFrom: Ballot | null;
     }
-  /** A proposer counted accepted messages from a phase-2 quorum. */
+  /** A proposer has received votes (`accepted`) from a phase-2 quorum. */
   | { readonly type: 'chosen'; readonly decree: Decree; readonly proposal: Proposal }
   /**
    * This node learned a decision. `counted` is true if it counted a quorum itself, and false if another node reported
@@ -177,14 +180,14 @@ export function unreachable(value: never): never {
 // `set-timer`, `ignored`, `failover`, `preempted`, `propose` and `decide`. In the last three, `decree` is a slot.
 
 export type LogTimer =
-  /** A scout resends its prepare to members without a complete promise. */
+  /** A scout resends its prepare to members whose promise has not fully arrived. */
   | { readonly type: 'scout-resend'; readonly ballot: Ballot; readonly attempt: number }
   /** The leader resends accepts to members that have not voted. */
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. `heard` is the number of this
-   * timer. Only the latest election timer counts.
+   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. Election timers are numbered
+   * (`heard`), and only the latest one counts.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }

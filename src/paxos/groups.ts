@@ -1,6 +1,6 @@
 /**
  * The multicast groups of an atomic broadcast, one for each role. Nodes send to a group without knowing who is in it. A
- * node id consists of the role and a number within the role, from 1.
+ * node id consists of the role and a number within the role, starting at 1.
  */
 import { type Ballot, type NodeId, nodeId } from './ballot.js';
 

@@ -20,7 +20,7 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
  * checker requires this: it must see all contributing steps before it sees the message.
  *
  * `wholeBytesMax` is the size of the largest datagram that fits in one IP fragment. Messages are not merged beyond this
- * size. A larger datagram would be split into fragments again, and one lost fragment would lose the whole datagram.
+ * size. A larger datagram would be split into fragments, and one lost fragment would lose the whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];

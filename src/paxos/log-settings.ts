@@ -39,8 +39,8 @@ export const logSettingsText = (log: LogSettings): string => `${commonSettingsTe
 /**
  * Serializes the settings of an atomic broadcast that must be equal at all nodes, for digests and cluster ids.
  *
- * Batch size and snapshot interval may differ between nodes. So may the window, which here does not affect
- * configurations. The text has constants in place of these three, so that it still matches version 0.1.0.
+ * Batch size, snapshot interval and window may differ between nodes (in a broadcast, the window does not affect
+ * configurations). The text has constants in place of these three, so that it still matches version 0.1.0.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

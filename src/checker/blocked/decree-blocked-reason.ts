@@ -20,8 +20,8 @@ import { forkInto } from '../../views/fork.js';
 /** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
 const duelPreemptionsMin = 4;
 /**
- * A duel of proposers is over once none of them was pre-empted for this long, in milliseconds at full pace. This is
- * longer than any back-off.
+ * A duel of proposers is over once none of them has been pre-empted for this long, in milliseconds at full speed. This
+ * is longer than any back-off.
  */
 const duelEndsAfterMs = 5_000;
 

@@ -33,14 +33,14 @@ type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
 export class LogBlockedReason {
   /**
    * All known configurations, in ascending order. Old configurations are kept: if all replicas that applied a slot are
-   * down, the members of that slot have to decide it again.
+   * down, the members of that slot's configuration have to decide it again.
    */
   private configurations: readonly MemberConfiguration[] = [];
   /** Replicas that do not know the cluster's members yet, each with the nodes that it waits for. */
   private waitingToBootstrap = new Map<NodeId, readonly NodeId[]>();
   /**
-   * The latest membership change that is not complete, because some of the new members (`nodes`) have not received the
-   * log yet. Until they have, the removed members (`leaving`) must keep running.
+   * The latest incomplete membership change. Some new members (`nodes`) have not received the log yet. Until they have,
+   * the removed members (`leaving`) must keep running.
    */
   private incompleteChange: BlockedEffect | null = null;
   /** A membership change that the leader does not propose yet, because too many of the new members are silent. */
@@ -125,7 +125,7 @@ export class LogBlockedReason {
     return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}`;
   }
 
-  /** Explains that a membership change is not complete, since too few of the new members have the log. */
+  /** Returns a sentence saying that too few new members have the log to complete a membership change. */
   #incompleteChangeSentence(view: ClusterView): string | null {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));
@@ -288,7 +288,7 @@ export class LogBlockedReason {
     return disk !== null && runsOn !== disk ? wrongDiskText : null;
   }
 
-  /** Explains how a partition or cut links separate the members from each other, or clients from the leader. */
+  /** Explains how a partition or broken links separate the members from each other, or clients from the leader. */
   #partitionSentence(view: ClusterView): string | null {
     const { faultSettings, nodes } = view;
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
@@ -400,10 +400,10 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 
 /**
  * Says which members must come back for a quorum, as the end of a sentence: ", so r1 must come back". If no member has
- * lost its disk, any of them will do, and the text is empty.
+ * lost its disk, any missing member will do, and the text is empty.
  *
  * Only members that still have their disks can help. If there are too few, the text says that the log cannot continue.
- * Replacing the other members is no way out, since a membership change itself needs a quorum.
+ * Replacing the members that lost their disks is no way out, since a membership change itself needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

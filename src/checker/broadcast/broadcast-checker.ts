@@ -1,6 +1,6 @@
 /**
  * Checks a run of an atomic broadcast. Its log is checked like the log of a replicated state machine. In addition, the
- * values that clients submit and learners print are compared with the log.
+ * clients' submissions and the learners' output are compared with the log.
  */
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { groupOf, type MulticastSettings } from '../../paxos/groups.js';

@@ -52,8 +52,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records that an acceptor stored a configuration: the last one in the disk record. An acceptor writes a record with
-   * two entries only if it knows an active configuration, and puts that one first.
+   * Notes which configuration an acceptor has just stored. The disk record is either [latest] or, if the acceptor knows
+   * an active configuration, [active, latest]. So the last entry is the newly stored one.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -102,8 +102,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node uses a configuration as active. With `isCausal`, also checks whether enough acceptors had stored
-   * the configuration before; this needs a trace of level `steps`.
+   * Notes that a node treats a configuration as active. With `isCausal`, also checks whether enough acceptors had
+   * already stored it; this needs a trace of level `steps`.
    */
   recordActiveConfiguration(
     node: NodeId,

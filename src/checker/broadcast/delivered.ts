@@ -16,7 +16,7 @@ export type DeliveredValue = DeliveredLine & { readonly session: number; readonl
 /** Decided sequence numbers of a client: all up to `allDecidedUpTo`, and those in `outOfOrder`. */
 type DecidedSequences = { allDecidedUpTo: number; readonly outOfOrder: Set<number> };
 
-/** Number of latest lines whose values are kept. */
+/** Values are kept for this many of the most recent lines. */
 const recentLinesMax = 4_096;
 /** Maximum number of values that are remembered as decided while an earlier slot is still undecided. */
 const outOfOrderValuesMax = 100_000;

@@ -110,14 +110,14 @@ export class SubmittedValues {
     if (submission.isAcknowledged) this.#forget(session, sequence);
   }
 
-  /** Whether some client submitted the value. Returns true for each value if there were too many to remember. */
+  /** Whether some client submitted the value. Always true if there were too many to remember. */
   wasSubmitted(value: string): boolean {
     return this.#valueDigests.size >= submittedValuesMax || this.#valueDigests.has(digestOfText(value));
   }
 
   /**
    * Whether the value might have been submitted although no record shows it. This is possible once any client has been
-   * killed. In that case, this function also adds a reason for an unknown verdict.
+   * killed. In that case, this function also records why the verdict is 'unknown'.
    */
   isSubmitterUnknown(value: string, where: string): boolean {
     if (!this.#wasClientKilled) return false;

@@ -28,7 +28,7 @@ import {
 } from './decree-events.js';
 import { type ClientCall, SlotEventsFold } from './slot-events.js';
 
-/** The reason why the value was proposed in one ballot. */
+/** The reason why the value was proposed in a given ballot. */
 export type ProposalOrigin = {
   readonly ballot: Ballot;
   /** Time at which phase 2 started. Null if the record of this step is lost. */

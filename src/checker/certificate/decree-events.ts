@@ -1,4 +1,4 @@
-/** Collects the steps of each decree in causal order. A certificate is made from them. */
+/** Collects the steps of each decree in causal order. They are the input for a certificate, the proof of a decision. */
 import {
   type Ballot,
   type Decree,
@@ -105,7 +105,7 @@ const decreesMax = 512;
 export class DecreeEvents {
   /** The first submission of each value by each client. */
   readonly submissions: ClientSubmission[] = [];
-  /** The first request for each value that each proposer received. */
+  /** The requests that proposers received. Only the first one is kept per proposer and value. */
   readonly requests: ClientSubmission[] = [];
   readonly ballots = new Map<string, BallotEvents>();
   readonly proposals = new Map<string, ProposalEvents>();

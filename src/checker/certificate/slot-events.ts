@@ -47,7 +47,7 @@ const callsMax = 20_000;
 
 export class SlotEventsFold {
   readonly #configurations: MemberConfiguration[] = [];
-  /** Promises by ballot and acceptor. */
+  /** Promises, keyed by ballot and then by acceptor. */
   readonly #promises = new Map<string, Map<NodeId, PromiseReport>>();
   readonly #highestPromises = new HighestPromises();
   readonly #calls = new Map<string, ClientCall>();

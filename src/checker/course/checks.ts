@@ -228,7 +228,7 @@ export type CourseCheckName =
 
 export type CourseCheck = {
   readonly name: CourseCheckName;
-  /** The number of the check in the course; null for an additional check. */
+  /** The number of the check in the multicast course; null for an additional check. */
   readonly number: 1 | 2 | 3 | null;
   readonly state: 'OK' | 'Failed' | 'not asked';
   /** Whether this check is expected to fail: too few acceptors were running to decide any value. */

@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * The value of `submittedCount` when a quorum of acceptors was last running. Later submissions cannot have been
-   * decided, so a learner may print the value at most this many times.
+   * How often this value had been submitted when a quorum of acceptors was last running. Later submissions cannot have
+   * been decided, so a learner may print the value at most this many times.
    */
   countWithQuorum: number;
 };

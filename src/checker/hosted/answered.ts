@@ -48,8 +48,8 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // A client records a timeout as an error, too. The step's input tells the two apart: it is 'act' for a timeout,
-      // and a message if the program answered.
+      // A client records both error replies and timeouts as errors. The step's input tells them apart: it is 'act' for
+      // a timeout, and a message if the program answered.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
       const asked = this.#pendingRequests.get(id);

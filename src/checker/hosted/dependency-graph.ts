@@ -24,7 +24,7 @@ export type Dependency = {
 
 /**
  * Decides whether a path may continue with an edge of this kind. Returns null if it may not. Otherwise returns the new
- * value of `memory`, with which a rule remembers the previous edge.
+ * value of `memory`, the rule's one bit of state about the previous edge.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -64,9 +64,9 @@ export class DependencyGraph {
    * Finds a path that contradicts real time: the path's last transaction was answered before its first one began.
    * Returns the edges of the path, or null if the search finds no such path.
    *
-   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. Violations that combine
-   * several real-time orderings ("A was answered before B began") need no separate search: each of them contains a path
-   * that contradicts just one ordering.
+   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. A violation may also
+   * involve several facts of the form "A was answered before B began". This needs no separate search: such a violation
+   * always contains a path that contradicts just one of these facts.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);

@@ -10,7 +10,7 @@ import { canonicalJson, firstPlace, type HostedOperation, outcomeOf, type Worklo
 import type { HostedPropertyName } from '../verdict.js';
 import { getOrAdd } from '../../paxos/update.js';
 
-/** A message and its offset, as an answer showed them. */
+/** A message and its offset, taken from the answer to `operation`. */
 type SeenMessage = { readonly offset: number; readonly message: string; readonly operation: HostedOperation };
 
 /**
@@ -147,10 +147,10 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks the committed offsets that a program returned. An offset may be at most one above the highest that a client
-   * asked to commit (or 0 if none did), since a program may return the next offset to read. A higher offset is a
-   * violation, since a client that resumed from it would skip messages. An offset that is too low only gets a
-   * remark in the verdict, since this workload allows clients to read messages again.
+   * Checks the committed offsets that a program returned. A program may return the next offset to read, so the limit is
+   * the highest offset that a client asked to commit, plus one. Without any commit, the limit is 0. A higher offset is
+   * a violation, since a client that resumed from it would skip messages. An offset that is too low only gets a remark
+   * in the verdict, since this workload allows clients to read messages again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);

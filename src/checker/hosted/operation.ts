@@ -1,6 +1,6 @@
 /**
- * Reads the requests to hosted programs from the records of the clients. Decides which outcome a request had, and
- * whether its answer has the right form.
+ * Finds the clients' requests to hosted programs in the trace. Decides which outcome a request had, and whether its
+ * answer has the right form.
  */
 import type { StepRecord } from '../../schema/trace.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -9,7 +9,7 @@ import { getOrAdd } from '../../paxos/update.js';
 type RegisterHistory = {
   /** Operations on which later ones can still depend. */
   accesses: Map<HostedOperation, Access>;
-  /** Earlier writes by value, which are only kept as evidence. */
+  /** Earlier writes, keyed by value. They are kept only as evidence. */
   readonly pastWrites: Map<string, Access>;
   uncheckedAnswerCount: number;
   isCheckFinished: boolean;
@@ -117,7 +117,7 @@ export class RegisterChecker implements WorkloadChecker {
   }
 }
 
-// Sentences about operations for which no order exists: "c2 read 3 after c1's write of 4 was acknowledged".
+// Sentences about non-linearizable operations: "c2 read 3 after c1's write of 4 was acknowledged".
 
 type NodeLabel = (node: NodeId) => string;
 
@@ -285,7 +285,7 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
   // Tries to cut the history just before `spans[at]`, beginning with the latest possible cut. The operations after the
-  // cut have read certain values. `earliest` is the oldest write of any of these values.
+  // cut have read some set of values. `earliest` is the oldest write of any of these values.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -349,9 +349,9 @@ function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | 
 }
 
 /**
- * Shrinks a non-linearizable history: drops operations one by one, as long as the rest stays non-linearizable. It drops
- * only reads, and writes whose values no other operation saw, since dropping those cannot create a violation. It may
- * also turn a `cas` into a plain write.
+ * Shrinks a non-linearizable history: drops operations one by one, as long as the rest stays non-linearizable. An
+ * operation is dropped only if it is a read, or a write whose value no other operation saw. Dropping those cannot
+ * create a violation. A `cas` may also be turned into a plain write.
  */
 export function shortestCounterexample(accesses: readonly Access[], until: number): readonly Access[] {
   let proof = accessesKnownAt(accesses, until);
@@ -374,8 +374,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the first operation may have seen the value that the second one wrote. If the first is a failed `cas`, the
- * answer is no when that value was certainly overwritten before the `cas` began.
+ * Whether `one` may have seen the value written by the second argument. If `one` is a failed `cas`, the answer is no
+ * when the value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -35,8 +35,8 @@ type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Guessed orders of two `ValueChain`s: [a, b] means that the chain that begins with value `a` ends before the chain
-   * that begins with value `b`.
+   * Guessed orders of two `ValueChain`s: [a, b] means that the chain starting with value `a` comes entirely before the
+   * chain starting with value `b`.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -185,8 +185,9 @@ function boundsOf(
  * Tries to place each failed `cas` in `order`, at a point where the register does not hold the value that it expected.
  * Returns null on success. Otherwise returns the `cas` whose failure the search should try to explain next.
  *
- * Normally that is the first `cas` that cannot be placed. If the search has already guessed an explanation for that one
- * (see `decided`), an earlier `cas` may have been placed too late. So an earlier, undecided `cas` is preferred.
+ * Normally this is the first `cas` that cannot be placed. But the search may already have a guess for it (`decided`). A
+ * `cas` must be placed after every `cas` that ended before it began, so one of those may be in the way. In that case
+ * the result is the first of them without a guess, if there is one.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -256,8 +257,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes that are worth trying. `told` are those whose value some failed `cas` expected; all
-    // are tried. No operation mentions the values of the rest, so trying the earliest (`first`) is enough.
+    // Picks the unanswered writes that are worth trying. If a failed `cas` expected a write's value, the write is
+    // always tried (`told`). No operation mentions the other writes' values, so trying the earliest (`first`) is
+    // enough.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -1,6 +1,6 @@
 /**
- * Checks the workloads in which each answer is judged by itself: `echo`, `unique-ids` and `consensus`. Also judges
- * `protocol`, a simulated protocol of the user, by the decisions and invariants of its nodes.
+ * Checks the workloads in which each answer is judged by itself: `echo`, `unique-ids` and `consensus`. For `protocol`
+ * (a simulation of the user's own protocol), it checks the nodes' decisions and invariants.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { shortenedText, evidence, type Violations, compactEvidence, type EvidenceRecord } from '../violations.js';

@@ -47,7 +47,7 @@ type Transaction = {
 /** The history of one key, as far as the transactions show it. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** Elements of a list in the order of the longest read, each with the first transaction that read it. */
+  /** The list's elements, as the longest read returned them, each with the first transaction that read it. */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -65,7 +65,8 @@ class KeyHistory {
 type Replacement = { readonly key: KeyHistory; readonly value: string | null; readonly writers: Transaction[] };
 
 /**
- * An anomaly that `model` forbids. `sentence` names the transactions T1, T2 and so on, in the order of `transactions`.
+ * An anomaly that `model` forbids. `sentence` refers to the transactions as T1, T2 and so on, in the order of
+ * `transactions`.
  */
 type Anomaly = {
   readonly model: ConsistencyModel;
@@ -338,7 +339,7 @@ export class TransactionChecker implements WorkloadChecker {
     };
     /**
      * For each key, the committed transactions whose writes have no known order, sorted by call time. If the key holds
-     * a list, these are only the appends that nobody has read, since a read shows the order of the elements.
+     * a list, this includes only unread appends, since a read shows the order of the elements.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -391,8 +392,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted. So its edges have the kind `openWrite`, which the cycle search
-      // ignores for `read-uncommitted`, the weakest model.
+      // An unanswered transaction may have been aborted, and `read-uncommitted` forbids write cycles only among
+      // committed transactions. So its edges get their own kind, `openWrite`, which the search ignores for that model.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -406,7 +407,7 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Returns the writer of the next element, and skips elements of aborted transactions. Returns undefined if no later
+   * Returns the writer of the next element, ignoring elements of aborted transactions. Returns undefined if no later
    * element was read.
    */
   #nextInList({ order, places, writers }: KeyHistory, value: string | null): Transaction | undefined {
@@ -558,10 +559,10 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly, and says where the manual explains Adya's code for it. */
+/** Names an anomaly, and points to the manual's entry for its label in Adya's classification of anomalies. */
 const anomalyReference = (name: string, code: string): string => `(${name}; docs/hosting.md explains it as ${code})`;
 
-/** Returns Adya's name for the anomaly, in parentheses. */
+/** Returns the anomaly's name in Adya's classification of isolation anomalies, in parentheses. */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
   if (overwrites > 1) return anomalyReference('write skew', 'G2');

@@ -134,7 +134,7 @@ export class AppliedSlots {
     this.#judgeState(slot, { value: { digest, text: null }, origin: { ...compactEvidence(origin), node: null } });
   }
 
-  /** Records the snapshot that a disk contained at a start. */
+  /** Records the snapshot that a node found on its disk when it started. */
   recordDiskSnapshot({ slot, digest, text }: Snapshot, origin: EvidenceRecord): void {
     this.#judgeState(slot, { value: { digest, text }, origin });
   }
@@ -159,8 +159,8 @@ export class AppliedSlots {
     // The state that the checker computed itself is the reference for all others.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
-    // Another version of the program may write the same state differently, so both are compared in the format of this
-    // version.
+    // Another version of the program may write the same state differently, so we convert both states to this version's
+    // format before comparing them.
     const today = digestInThisVersion(this.app, known);
     if (today !== null && today === digestInThisVersion(this.app, told)) return;
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {

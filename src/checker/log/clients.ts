@@ -49,7 +49,7 @@ export class ClientChecker {
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
-  /** Answered reads that wait until the replay has reached the state from which they were answered. */
+  /** Reads whose answers cannot be checked yet: our replay of the log has not reached the state that they saw. */
   readonly #readsAhead = new Set<ClientOperation>();
   /** The sessions of each client. A client begins a new session at each start. */
   readonly #sessionsOf = new Map<NodeId, number[]>();
@@ -114,8 +114,8 @@ export class ClientChecker {
 
   /**
    * Judges decided commands that this client has never reported sending. `origin` is the client's latest reported step,
-   * and only commands executed before it are judged. A client reports its steps in order, so a report of sending such a
-   * command would have arrived by now.
+   * and only commands executed before that step are judged. A client reports its steps in order, so a report of sending
+   * such a command would have arrived by now.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -470,8 +470,8 @@ class CommandsWithoutCall {
   }
 }
 
-// Checks a read when its replica was killed before reporting which state it answered from. The answer must match some
-// state that the decided log had after the client's call.
+// Checks a read whose replica was killed before it reported which state the read saw. The answer must match some state
+// that the decided log had after the client's call.
 
 const noOperations: readonly ClientOperation[] = [];
 
@@ -492,8 +492,8 @@ export class ReadsOfKilledReplicas {
 
   /**
    * Checks that the answer of a read matches some state that the read could have seen. If none matches, the checker may
-   * just not know the right state yet. It knows all possible states once the log contains an operation that began after
-   * the answer, so it waits until then. If there is still no match, it reports a violation.
+   * just not know the right state yet. So the check waits until the log contains an operation that began after the
+   * answer. By then all possible states are known, and a mismatch is a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

@@ -184,7 +184,7 @@ function keyOf(operation: string): string | null {
  */
 const cachedOutcomesMax = 1_000;
 
-/** Creates a model of the app, which executes one operation at a time. */
+/** Creates a sequential model of the app: it executes one operation at a time. */
 function createAppModel(app: AppName): SequentialModel {
   const outcomes = new Map<string, Map<string, ReturnType<SequentialModel['apply']>>>();
   let kept = 0;
@@ -204,8 +204,8 @@ function createAppModel(app: AppName): SequentialModel {
   };
 }
 
-// Checks linearizability without the replicated log. The question is whether a single object, executing one operation
-// at a time, could have given these answers. The algorithm is Wing & Gong (1993), with Lowe's just-in-time
+// Checks linearizability without looking at the replicated log. The question is whether a single object, executing one
+// operation at a time, could have given these answers. The algorithm is Wing & Gong (1993), with Lowe's just-in-time
 // linearization (2017).
 //
 // An unanswered operation may take effect at any time, or never. So the search keeps all possible states of the object.

@@ -195,7 +195,7 @@ export class LogProperties {
     this.chosenValues.markConfigurationsKnownBelow(this.appliedSlots.highestAppliedSlot + 1 + this.#window);
   }
 
-  /** Records that a node has compacted the slots below this one. A snapshot must contain them. */
+  /** Records that a node has compacted all slots below `slot`. A snapshot must contain them. */
   recordCompaction(node: NodeId, slot: Slot, origin: EvidenceRecord): void {
     const acceptor = this.acceptors.currentAcceptor(node);
     if (acceptor === null || slot <= acceptor.snapshotBelow) return;
@@ -215,7 +215,7 @@ export class LogProperties {
     );
   }
 
-  /** Whether both quorums are possible: enough members of the newest configuration still use the disk it lists. */
+  /** Whether both quorums are possible: enough members of the newest configuration still have their listed disks. */
   hasQuorums(): boolean {
     const { latest } = this.configurations;
     if (latest === null) return false;
@@ -234,9 +234,7 @@ export class LogProperties {
     return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
   }
 
-  /**
-   * Records the time of a node's report. Every `reportsPerReview` reports, reruns the checks that are still waiting.
-   */
+  /** Records the time of a node's report. The waiting checks are rerun once per `reportsPerReview` reports. */
   recordReport(node: NodeId, origin: EvidenceRecord): void {
     this.reportTimes.recordReport(node, origin);
     if (--this.#toReview > 0 || this.waiting === 0) return;

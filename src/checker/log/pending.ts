@@ -56,8 +56,8 @@ export class ReportTimes {
   }
 
   /**
-   * Whether the node has reported every step that it took until the time of the record `before`. False if that time and
-   * the time of the node's latest report come from clocks that cannot be compared.
+   * Whether the node has reported all its steps up to the time of `before`. False if `before` and the node's latest
+   * report were timed by clocks that cannot be compared.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -106,9 +106,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * For each promise that a leader counted, checks again whether the acceptor has reported making it. The report may
-   * just be late. It is a violation only if the acceptor has reported all its steps up to the time of the count, or if
-   * the trace has ended (`isOver`).
+   * For each promise that a leader counted, checks again whether the acceptor has reported making it. A missing report
+   * may just be late. It counts as a violation only if the acceptor has reported all its steps up to the time of the
+   * count, or if the trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -189,7 +189,7 @@ export class PendingQuorums {
     return this.#unproven.values();
   }
 
-  /** Adds a check. `isCausal` is true if the causes of the record were processed before it, except for lost ones. */
+  /** Adds a check. `isCausal` means that all causes of the record have already been processed or are lost. */
   addPendingQuorum(
     history: SlotHistory,
     digest: number,

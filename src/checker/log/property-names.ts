@@ -1,5 +1,5 @@
 /**
- * The properties of a replicated log. Each has a sentence that states it, and its label in the paper "Paxos Made
+ * The properties of a replicated log. Each has a one-sentence statement, and a label from the paper "Paxos Made
  * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells which trace levels show enough to check it.
  */
 import type { AppName } from '../../paxos/app.js';
@@ -9,12 +9,13 @@ import type { TraceLevel } from '../../schema/preset.js';
 type PropertyDescription = {
   readonly sentence: string;
   /**
-   * The label in the paper (R: replicas, A: acceptors, C: commanders). Null if the paper has no name for the property.
+   * The label in "Paxos Made Moderately Complex" (R: replicas, A: acceptors, C: commanders). Null if the paper has no
+   * name for the property.
    */
   readonly paperLabel: string | null;
   /** Whether trace level `decisions` is enough to check the property. All other properties need `steps`. */
   readonly needsOnlyDecisions: boolean;
-  /** Set if the check needs the app's code, which recordings of a user's state machine do not contain. */
+  /** Present if the check needs the app's code. If the user wrote the app, recordings do not contain its code. */
   readonly needsAppCode?: true;
   /** The apps for which the property is checked. Absent if it is checked for all. */
   readonly apps?: readonly AppName[];
@@ -172,7 +173,7 @@ export const broadcastPropertySentences = createPropertySentences(
   ({ sentence, broadcastSentence }) => broadcastSentence ?? sentence,
 );
 
-/** Returns a sentence that cites the paper's label, with a leading space. Empty if the paper has no label for it. */
+/** Returns a sentence that cites the property's `paperLabel`, with a leading space. Empty if there is no label. */
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
   if (paperLabel === null) return '';

@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // A missing promise record is a violation, since the acceptor had reported it as written. That holds even if the
-  // acceptor still keeps its promise, because the disk has a vote with an equal or higher ballot.
+  // A missing promise record is a violation, since the acceptor had reported it as written. A vote on the disk with an
+  // equal or higher ballot implies the same promise, but does not excuse the missing record.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;

@@ -1,7 +1,7 @@
 /**
  * Stores what the records show about each slot. For the latest slots, everything is kept. For older slots, only the
  * digest of the value and the history hash remain, which are enough to check a replica that applies these slots late.
- * Even older slots are forgotten, so that memory is bounded.
+ * The oldest slots are forgotten, so that memory is bounded.
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../paxos/ballot.js';
 import { emptyHistoryHash } from '../../paxos/digest.js';
@@ -58,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * A slot may be applied before the records of its votes arrive. We then keep its history for this many slots beyond
- * `liveSlotsMax`. Even the fastest log takes a few seconds to grow that much.
+ * A slot may be applied before the records of its votes arrive. We then keep the slot's full history until the log has
+ * grown by this many slots more than `liveSlotsMax`. Even the fastest log needs a few seconds for that.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;

@@ -265,15 +265,15 @@ function judgeHiddenVotes(
 }
 
 /**
- * Whether a promise may leave out this vote. In atomic broadcast, an acceptor need not list its votes in the ballot
- * that it is promising, since that ballot's leader knows its own proposals.
+ * Whether a promise may leave out this vote. In atomic broadcast, an acceptor that promises a ballot may omit the votes
+ * it cast in that same ballot, since that ballot's leader knows its own proposals.
  */
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
  * Whether `value` is the value chosen in this slot of a broadcast. Always false in a replicated log. Only in a
- * broadcast may an acceptor list a decided value that it never voted for.
+ * broadcast may an acceptor's promise list a decided value that the acceptor never voted for.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);

@@ -30,7 +30,7 @@ export type AcceptorHistory = {
   } | null;
   /**
    * The latest step in which the acceptor lowered its promise on disk, which is a violation. The same step may also
-   * send the lowered promise. This field prevents that from counting as a second violation.
+   * send the lowered promise. We remember the step so that this message does not count as a second violation.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -148,7 +148,8 @@ export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + 
 
 // Checks two properties of an acceptor.
 // - Promise-monotone: it never lowers its promise, even across a restart. After losing its disk, it never votes again.
-// - Accept-respects-promise: it accepts nothing below its promise, and votes only for what it has accepted.
+// - Accept-respects-promise: it accepts nothing below its promise, and sends a vote only for a proposal that it has
+//   accepted.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({

@@ -17,7 +17,7 @@ import {
 import type { Message } from '../../paxos/message.js';
 import { formatList, formatQuantity } from '../../views/words.js';
 
-/** Checks a node's decision, whether the node counted the votes itself, was sent the result, or read it from disk. */
+/** Checks a node's decision. The node may have counted the votes itself, received the result, or read it from disk. */
 export function judgeDecision(
   violations: Violations,
   history: DecreeHistory,
@@ -350,5 +350,5 @@ export class ValidityChecker {
   }
 }
 
-/** At most this many values with an unknown submitter are listed. Even one makes the verdict unknown. */
+/** At most this many values without a known submitter are listed. A single one makes the verdict 'unknown'. */
 const untraceableValuesMax = 16;

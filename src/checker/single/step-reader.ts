@@ -56,7 +56,7 @@ export class DecreeStepReader {
     return this.#validity.changeCount;
   }
 
-  /** Reads a record. `senderLost` means that the sender never reported the step that sent the received message. */
+  /** Reads a record. `senderLost` means that the step received a message whose sending was never reported. */
   readStep(record: NodeRecord, senderLost: boolean): void {
     if (record.kind !== 'step') return;
     const { input, cause, effects } = record;

@@ -114,10 +114,7 @@ async function openSession(
   return { ok: false, reason };
 }
 
-/**
- * Attaches to the first dashboard, which runs on another host. Returns null if there is none, or if it cannot be
- * reached.
- */
+/** Attaches to a dashboard on another host that already watches this cluster. Returns null if none can be reached. */
 async function attachToRemoteDashboard({ key, watcher }: RemoteAccess, cluster: string): Promise<Session | null> {
   const notice = await watcher();
   if (notice?.address === undefined) return null;

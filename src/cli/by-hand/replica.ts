@@ -375,7 +375,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
   return rows;
 }
 
-/** Explains `historyLine`, whose format is that of the "message log" (docs/your-files.md). */
+/** Explains `historyLine`, which uses the "message log" format (docs/your-files.md). */
 const historyLineLegend =
   'each EXECUTION HISTORY line below shows how many slots were executed (SEQ NUM) and a hash of their commands; ' +
   'replicas that agree print the same hash for the same number of slots';

@@ -1,4 +1,4 @@
-/** A running hand-started client: its node and its requests. */
+/** A client that the user started by hand: its node and its requests. */
 import { randomBytes } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { noFault } from '../../faults/settings.js';
@@ -27,7 +27,7 @@ export type ClientOptions = {
   readonly id?: number | undefined;
   readonly name?: string;
   readonly app?: AppName;
-  /** Seconds after which an unanswered request ends the client. */
+  /** The client exits if a request stays unanswered for this many seconds. */
   readonly timeout?: number;
   /** The client's own port. Absent: any free port. */
   readonly port?: number;
@@ -136,7 +136,7 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
 }
 
 // Finds the requests of a hand-started client, and their answers, in the steps of its node. Also records which replica
-// answered, and after what time.
+// answered, and how long it took.
 
 /**
  * Normal reasons for refused datagrams, which are not reported. After a restart, some datagrams may still be for the
@@ -273,8 +273,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that tells generated operations from typed ones. While a workload runs, an operation counts as
- * generated unless the user typed it.
+ * Creates a filter that distinguishes generated operations from typed ones. While a workload runs, an operation counts
+ * as generated unless the user typed it.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

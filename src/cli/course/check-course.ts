@@ -1,4 +1,4 @@
-/** paxos-tui check --course FILE... --proposed FILE...: checks the files that a run of the course wrote. */
+/** paxos-tui check --course FILE... --proposed FILE...: checks the output files of the course's programs. */
 import { constants } from 'node:buffer';
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';

@@ -138,11 +138,11 @@ const lineTooLongText = (lineNumber: number, lengthMax: number): string =>
 /** Splits bytes into lines. Each line is a string with one character (U+0000 to U+00FF) for each byte. */
 export type LineSplitter = {
   /**
-   * Returns the lines that these bytes complete. If `isOverlong`, the next line is too long, and all further input is
-   * ignored.
+   * Appends the bytes and returns any lines that are now complete. If `isOverlong`, the next line is too long, and all
+   * further input is ignored.
    */
   split(bytes: Buffer): { readonly lines: readonly string[]; readonly isOverlong: boolean };
-  /** Returns the text after the last newline, or null if there is none. */
+  /** Returns the text after the last newline, or null if that text is empty. */
   end(): string | null;
 };
 
@@ -173,8 +173,8 @@ export type CourseLog = {
 const warningsMax = 40;
 
 /**
- * Creates the log. At level `warning`, each sentence is logged once. At the more detailed levels, the log begins with
- * `runRecord`.
+ * Creates the log. Level `warning` prints only warnings, and never the same text twice. The more detailed levels print
+ * the trace, beginning with `runRecord`.
  */
 export async function createCourseLog(options: {
   readonly level: CourseOptions['logLevel'];
@@ -264,7 +264,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
   };
 }
 
-/** Connects the node of a role with standard input or output. */
+/** Connects a node with standard input or output, depending on its role. */
 type RoleHandler = {
   readonly handleEffects: (effects: readonly Effect[]) => void;
   readonly acceptsDatagrams: () => boolean;

@@ -1,4 +1,4 @@
-/** Replays the scenario of a broken version. */
+/** Replays the scenario that makes a deliberately broken version of Paxos fail. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createMachine } from '../../paxos/machine.js';

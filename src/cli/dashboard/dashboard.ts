@@ -67,7 +67,7 @@ async function startDashboard(
   installation: Installation,
 ): Promise<number> {
   const guard = guardTerminal(installation);
-  // Ink's colour library reads this variable while it is loaded.
+  // Ink's colour library reads this variable at import time.
   if (!isColourWanted(options)) process.env.FORCE_COLOR = '0';
   const [{ showDashboard }, presets] = await Promise.all([
     import('../../tui/dashboard.js'),

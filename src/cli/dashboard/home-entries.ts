@@ -8,8 +8,8 @@ import { searchByWords } from '../../views/word-search.js';
 import type { Installation } from '../installation.js';
 
 /**
- * The presets in the order of learning. The first one is a replicated log, which many users know from other systems.
- * Each later one teaches one new idea.
+ * The presets in teaching order. The first one is a replicated log, which many users know from other systems. Each
+ * later one teaches one new idea.
  */
 const lessonPresets = [
   ...['replicas', 'run', 'run3', 'run2', 'duel', 'minority', 'crash-phase-1'],

@@ -1,5 +1,5 @@
 /**
- * Saves the run in the dashboard as a recording, scenario, preset, diagram or web page. Never replaces an existing
+ * Saves the dashboard's current run as a recording, scenario, preset, diagram or web page. Never replaces an existing
  * file.
  */
 import { decisionUnitOf, labelOf, multicastGroupOf } from '../../paxos/configuration.js';
@@ -221,8 +221,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to a time in a preset. A preset counts from the moment when all nodes are ready, and
-   * without the slowdown of the pace setting.
+   * Converts a record's timestamp to a time in a preset. Preset times start when all nodes are ready, and assume full
+   * speed.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;
@@ -247,7 +247,7 @@ function createPresetClock(records: readonly TraceRecord[], preset: Preset): Pre
   };
 }
 
-/** Returns the time at which all nodes that start with the cluster were ready. Restarts do not count. */
+/** Returns the time at which all of the cluster's initial nodes were ready. Restarts do not count. */
 function nodesReadyAtMs(records: readonly TraceRecord[], preset: Preset): number {
   const late = nodesStartedLater(preset);
   const firsts = new Map<NodeId, number>();

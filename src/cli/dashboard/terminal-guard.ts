@@ -5,8 +5,8 @@ import type { Installation } from '../installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // An early exit of this guard needs no warning. It only restores the terminal; each run has a separate guard that
-  // ends the run's processes.
+  // This clean-up process (guard) only restores the terminal, so its early exit needs no warning; each run has a
+  // separate guard that ends the run's processes.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

@@ -72,8 +72,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests without faults. Such a test can fail because two proposers lead at once. That failure is not final, since the
- * proposers might just need more time to elect a leader.
+ * Tests without faults. If one of them fails because two proposers lead at once, it is retried with a longer start-up
+ * delay: the proposers may just have needed more time to elect a single leader.
  */
 const faultFreeTests: readonly string[] = [
   'run',
@@ -91,7 +91,7 @@ const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-eac
 const startupDelaysMs = [1_000, 10_000];
 /**
  * A test ends when no new value has been learned for this long. The original course's test harness allows only five
- * seconds for the whole test. We are more generous, because many other courses are.
+ * seconds for the whole test. We are more generous, because many other courses allow more time.
  */
 const idleTimeoutMs = 10_000;
 

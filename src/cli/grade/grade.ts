@@ -82,7 +82,7 @@ export async function gradeSubmissions(
 
 type GradingTask = {
   readonly name: string;
-  /** The beginning of the file names of this submission's recordings. */
+  /** The file name prefix for this submission's recordings. */
   readonly recordingPrefix: string;
   readonly submission: string;
   readonly kind: SubmissionKind;
@@ -249,7 +249,7 @@ type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime 
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;
 
-/** Runs attempts at a test until the result is final. Returns the last attempt, or null if no attempt ran. */
+/** Retries a test until the result is final. Returns the last attempt, or null if no attempt ran. */
 export async function runWithRetries({
   runAttempt,
   isConclusiveCause,

@@ -1,4 +1,4 @@
-/** Suggests a harder test after a run without faults, since a program that passes such a run may still be wrong. */
+/** A program that passes a run without faults may still be wrong, so this file suggests a harder test. */
 import type { HostedRunPlan } from '../../hosted/plan.js';
 import { shellQuoted } from '../../views/words.js';
 
@@ -14,7 +14,7 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- * Returns no lines if a fault was injected, or if the user asked only for latency or loss and got it.
+ * Returns no lines if a fault was injected, or if the user asked only for latency or loss, and that fault did occur.
  */
 export function harderTestLines(
   words: readonly string[],

@@ -62,7 +62,7 @@ type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
 /** Options of the whole program that also apply to this command, so --help lists them. */
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
 
-/** Adapts a global option for `host --help`: --log-level has another default here (see `logLevelOf`). */
+/** Adapts a global option for `host --help`: --log-level has a different default here (see `logLevelOf`). */
 const withOwnDefault = (option: Option): Option =>
   option.attributeName() === 'logLevel'
     ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')

@@ -1,6 +1,6 @@
 /**
- * paxos-tui node: runs a replica of this program for another harness, or for `host`. It receives JSON lines on standard
- * input and answers the workload `lin-kv`. Its messages to other replicas pass through the harness as well.
+ * paxos-tui node: runs one of our replicas under a test harness: `host` or an external one. It receives JSON lines on
+ * standard input and serves the workload `lin-kv`. Its messages to other replicas pass through the harness as well.
  */
 import { randomInt } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';

@@ -34,9 +34,9 @@ export type HuntCommandOptions = {
 /** Number of clients. Each sends one request at a time. */
 const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
-/** The time limit for shrinking a failing schedule is that of the search, or this minimum if it is longer. */
+/** Shrinking a failing schedule gets the same time limit as the search, but at least this many seconds. */
 const shorteningLimitMinS = 60;
-/** A search that finds nothing in fewer schedules than this says little. */
+/** If a search tried fewer schedules than this, finding nothing means little. */
 const fewSchedules = 1_000;
 
 export async function runHuntCommand(
@@ -186,7 +186,7 @@ async function repeat(
   return keepRecording(result, options, exitCodes.success);
 }
 
-/** Writes the file of `--record`. Returns the exit code. */
+/** Writes the recording to the `--record` file. Returns the exit code. */
 function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, code: number): number {
   if (record === undefined) return code;
   const problem = writeRecording(record, recording);

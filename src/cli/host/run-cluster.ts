@@ -26,7 +26,7 @@ const judgeIdleTimeoutMs = 2_000;
 type JunitTarget = { readonly name: string; readonly junitFile: string | undefined };
 
 type HostedRunReport = JunitTarget & {
-  /** Returns the notice for a run that passed without faults. */
+  /** Returns the notice for a run that passed with no faults injected. */
   readonly harderTestLines?: (faults: SeenFaults) => readonly string[];
 };
 

@@ -103,7 +103,7 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 
 /**
  * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. The answer rests
- * on one or more Paxos rules, numbered from 1. The nodes break rule `withoutRule`; with 0 they follow all rules.
+ * on one or more Paxos rules, numbered from 1. The nodes break rule `withoutRule`; if it is 0, they follow all rules.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -176,8 +176,8 @@ export async function openQuestion(
 }
 
 /**
- * Opens a lecture at a step, which counts from 0. If the user goes to a step in another run of the lecture, that run is
- * opened.
+ * Opens a lecture at step `index`, counted from 0. If the user goes to a step in another run of the lecture, that run
+ * is opened.
  */
 export async function openLecture(name: string, index: number, installation: Installation): Promise<OpenTargetResult> {
   const played = await readLecture(name, installation);

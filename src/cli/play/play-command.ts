@@ -1,4 +1,4 @@
-/** The command `play`: a user delivers each message. */
+/** The command `play`: a user delivers each message by hand. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Installation } from '../installation.js';
 import { wholeNumberParser } from '../option-parsers.js';

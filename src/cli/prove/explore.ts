@@ -75,8 +75,8 @@ function exitCodeOf({ end }: SearchResult): number {
 }
 
 /**
- * Writes the scenario. Returns the path of the file, or null if the file cannot be written. The caller then prints the
- * scenario, so that the result of a long search is not lost.
+ * Writes the scenario. Returns the path of the file, or null if the file cannot be written. In that case the caller
+ * prints the scenario, so that the result of a long search is not lost.
  */
 async function writeScenario(file: string, text: string): Promise<string | null> {
   try {
@@ -155,8 +155,8 @@ function startExplorePool(coreUrl: URL, beginning: Omit<StartShardMessage, 'type
 }
 
 /**
- * Creates a function that sends a thread one task at a time, and returns a promise of the result. If the thread fails,
- * the promise of its current or next task rejects.
+ * Creates a function for sending tasks to a thread, one at a time. Each call returns a promise of the result. If the
+ * thread fails, the promise of its current or next task rejects.
  */
 function createShardRequest(thread: Worker): SendShardTask {
   let failure: unknown = null;
@@ -192,7 +192,7 @@ function createExploreProgress(output: ProgressOutput, nowMs: () => number): Exp
   };
 }
 
-/** Returns the text of the line after `elapsedMs`. This is a pure function, so that tests can call it. */
+/** Returns the progress line at time `elapsedMs`. This is a pure function, so that tests can call it. */
 export function exploreProgressText({ states, depth, frontier, bytes }: SearchProgress, elapsedMs: number): string {
   const rate = Math.round((states * 1000) / Math.max(elapsedMs, 1));
   return [

@@ -69,7 +69,7 @@ function introductionLines({ name, sentence, known }: BrokenVersion): readonly s
 
 /**
  * Returns the evidence of the failure. It shows the certificate of each decision (the votes that prove it) side by
- * side, and the violations below.
+ * side, followed by the violations.
  */
 function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): readonly string[] {
   const [run] = trace;

@@ -110,7 +110,7 @@ function overwriteOrRestore(file: string, text: string): void {
   }
 }
 
-/** Prints a diff under FILE:LINE, which editors and terminals can open. */
+/** Prints a diff headed by FILE:LINE, a location that editors and terminals can open. */
 function printDifference(file: string, { line, command, lines }: AnswerDifference): void {
   const text = lines.map((each) => `${diffMarks[each.kind]} ${printable(each.text)}\n`).join('');
   process.stdout.write(`${file}:${line}: ${printable(command)}\n${text}`);

@@ -210,7 +210,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const of = isWhole ? '' : ` of ${formatThousands(last - first + 1)}`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // A few seeds miss most goals, and the whole list would push the result off the screen.
+  // A run with only a few seeds misses most goals, and listing them all would push the result off the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
   return [

@@ -20,7 +20,7 @@ type ShippedScenario = {
   readonly file: string;
 };
 
-/** The topics in the order in which they are shown and best learned. Other topics come last. */
+/** The topics in teaching order, which is also how they are shown. Other topics come last. */
 const topics = [
   ...['basics', 'ballots', 'acceptors', 'proposers', 'learners', 'clients', 'crashes', 'network', 'faults', 'election'],
   ...['friends', 'playground', 'log', 'broadcast'],
@@ -91,7 +91,7 @@ export async function printShippedScenarios(folder: string, isJson: boolean): Pr
   return exitCodes.success;
 }
 
-/** Width of a rule in the list: eighty columns without the indent. */
+/** Width at which a scenario's one-sentence summary (`rule`) wraps. With its indent, a line fits in 80 columns. */
 const ruleColumnsMax = 72;
 
 const fileBytesMax = 1024 * 1024;
@@ -100,7 +100,7 @@ type ScenarioTextResult =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly isAbsent: boolean; readonly reason: string };
 
-/** Reads the text of a scenario, which may have up to 1 MiB. */
+/** Reads the text of a scenario. The file size is limited to 1 MiB. */
 export async function readScenarioText(file: string): Promise<ScenarioTextResult> {
   try {
     const stats = await stat(file);

@@ -1,4 +1,4 @@
-/** paxos-tui sim PRESET --seed N --shrink: reduces a seed that violates a property to a scenario of a few commands. */
+/** paxos-tui sim PRESET --seed N --shrink: turns the run of a failing seed into a scenario of a few commands. */
 import { writeFileSync } from 'node:fs';
 import { createMachine } from '../../paxos/machine.js';
 import type { Preset } from '../../schema/preset.js';

@@ -1,4 +1,4 @@
-/** Formats the report of `check` for each property: as JSON, as text and as a JUnit report. */
+/** Formats the per-property results of `check` as JSON, as text or as a JUnit report. */
 import { type PropertyName, type Verdict, type Violation, propertySentencesOf } from '../../checker/verdict.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import type { TraceLevel } from '../../schema/preset.js';
@@ -210,7 +210,7 @@ export function checkReportJunit(
   ].join('\n');
 }
 
-/** Formats each measured value under its name in the recording, such as `answers.medianMs`. */
+/** Formats each measured value, using the same name as the recording, such as `answers.medianMs`. */
 function costProperties({ messagesPerRequest, ...times }: RunCost): readonly string[] {
   const figures = Object.entries(times).flatMap(([name, distribution]) =>
     Object.entries(distribution ?? {}).map(([figure, ms]) => [`${name}.${figure}`, ms] as const),

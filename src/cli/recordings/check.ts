@@ -59,7 +59,7 @@ function formatReport(report: CheckReport, options: RunOptions & { readonly juni
     : `${checkReportLines(report).join('\n')}\n`;
 }
 
-/** Checks a recording record by record. Records are not kept, so a file may be larger than the memory. */
+/** Checks a recording, one record at a time. Records are not kept, so a file may be larger than the memory. */
 class RecordingCheck {
   readonly #judge = createJudge(false);
   readonly #cost = new RunCostFold();

@@ -1,4 +1,4 @@
-/** Reads a recording record by record, and shows the progress. */
+/** Reads a recording, one record at a time, and shows the progress. */
 import { keepHeapSmall, type RecordingSummary, streamRecording } from '../../recording/read.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { formatThousands } from '../../views/words.js';
@@ -27,7 +27,7 @@ export async function readWithProgress(
   return summary;
 }
 
-/** Returns the text of the line after `elapsedMs`. This is a pure function, so that tests can call it. */
+/** Returns the progress line at time `elapsedMs`. This is a pure function, so that tests can call it. */
 export function readingProgressText(read: number, bytes: number, elapsedMs: number): string {
   const share = bytes === 0 ? 0 : Math.min(read / bytes, 1);
   const filled = Math.floor(progressBarLength * share);

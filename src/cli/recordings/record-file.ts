@@ -30,7 +30,7 @@ export function whyNotWritable(option: string, file: string | undefined): string
   return null;
 }
 
-/** Writes the text to the file of `--out`, or to standard output without it. Returns the exit code. */
+/** Writes the text to the `--out` file, or to standard output if no file is given. Returns the exit code. */
 export async function writeOutput(text: string, out: string | undefined): Promise<number> {
   if (out === undefined) process.stdout.write(text);
   else {

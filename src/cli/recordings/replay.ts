@@ -28,13 +28,13 @@ export async function replayRecording(
 const recordsPerBatch = 500;
 /**
  * After a series of stop requests, records are held back until we know whether the series was the final shutdown. If
- * more than this many follow, the run has evidently continued, and the held records are printed.
+ * more than this many records follow, the run has evidently continued, and the held records are printed.
  */
 const heldRecordsMax = 20_000;
-/** If more bytes than this wait for a slow reader, reading the file pauses. */
+/** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
 const unwrittenBytesMax = 8 * 1024 * 1024;
 
-/** Prints the log or the trace record by record, then the verdict. Records are not kept. */
+/** Prints the log or the trace, one record at a time, and then the verdict. Records are not kept. */
 async function printRecording(file: string, options: RunOptions): Promise<number> {
   const teardownDetector = new TeardownDetector();
   const watchContext = { isTeardown: teardownDetector.isTeardown, isCutShort: false, isRecorded: true };
@@ -80,7 +80,7 @@ class TeardownDetector {
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the request that began the latest series of stop requests. */
+  /** Sequence number of the first stop request in the latest series. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -103,8 +103,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // We take the last stop requests to be the shutdown. That is not safe if the recording is cut short, or if more
-    // than `heldRecordsMax` records followed them (`#held` is then null).
+    // A shutdown is a series of stop requests, so we assume that the final series was the shutdown. We cannot assume
+    // this if the recording is cut short, or if more than `heldRecordsMax` records followed (`#held` is then null).
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

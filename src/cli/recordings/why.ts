@@ -53,7 +53,7 @@ function parseDecree(text: string): Decree | null {
   return /^\d{1,9}$/.test(text) ? decreeNumber(Number(text)) : null;
 }
 
-/** Returns why this run's decisions cannot be explained, or null. The caller appends the text to the file's path. */
+/** Returns why this run's decisions cannot be explained, or null. The caller prints the text after the file's path. */
 function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return (
@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but skips `#finalReason`. Used for the end record that we make up for a truncated recording, which
-   * must not change the explanation of why nothing is decided.
+   * Like `fold`, but skips `#finalReason`. Used for the end record that we make up for a truncated recording. That
+   * record must not change the explanation of why nothing is decided.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

@@ -10,7 +10,7 @@ type MissingWorkload = {
   readonly suggestedOverride: string | null;
 };
 
-/** Returns the problem. Returns null if a client sends requests, or if no requests are needed. */
+/** Describes the missing workload. Returns null if a client sends requests, or if no requests are needed. */
 export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
   selectByPaxosProtocol(preset.configuration, {
     decrees: () => missingProposedValue(preset),

@@ -3,7 +3,7 @@ import { listPresets } from '../../preset/list.js';
 import type { Installation } from '../installation.js';
 import { exitCodes } from '../exit-codes.js';
 
-/** Prints the list as text, or with `isJson` as one JSON object a line. */
+/** Prints the list as text, or with `isJson` as one JSON object per line. */
 export async function printPresets(installation: Installation, isJson: boolean): Promise<number> {
   const presets = await listPresets(installation.presetsFolder, installation.parsedPresetsFile);
   if (isJson) {

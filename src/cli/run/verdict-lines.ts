@@ -40,8 +40,8 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),
-      // After a violation, it would be misleading to say that the expectation held. So we print only its description of
-      // what happened.
+      // After a violation, it would be misleading to say that the expectation held. So we print only the expectation's
+      // description of what happened.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
         : expectationText(result.expectation),

@@ -96,8 +96,9 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may have been cut off in the middle of the shutdown. So we prefer the result from before the
-      // shutdown, if the expectation held then. A later failure overrides that, unless it is only a timeout.
+      // The recording may end in the middle of the shutdown. So if the preset's expected outcome held before the
+      // shutdown, we report that result. The exception is a later failure other than a timeout (`inTime` ignores
+      // timeouts).
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -133,9 +134,9 @@ export function watchSession(
 }
 
 /**
- * Chooses between the result saved at an earlier node stop (`before`) and the result at this stop (`now`).
- * The first stop is usually the start of the shutdown, so `before` wins. But a user may have stopped a node just ahead
- * of the shutdown, and the cluster may have reached the expected outcome in between. In that case `now` wins.
+ * Chooses which result to report when nodes stop one after another: the one saved at an earlier stop (`before`), or the
+ * current one (`now`). Normally `before` wins, since we want the result from before the shutdown took any node away.
+ * But the earlier stop may have been the user's, with the expected outcome reached only afterwards. Then `now` wins.
  */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;

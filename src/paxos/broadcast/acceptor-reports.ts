@@ -110,8 +110,8 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // Without a leader, no heartbeat says which slots are decided, so the acceptor asks the other acceptors. An acceptor
-  // that lacks decisions would delay the next campaign.
+  // Without a leader, no heartbeat says which slots are decided, so the acceptor asks the other acceptors. If it stayed
+  // behind, it would delay the next campaign.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

@@ -1,18 +1,19 @@
 /**
- * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A run is one life of
- * the broadcast: a chain of active configurations, each of which keeps the members of the one before. Acceptors that
- * start with empty disks can begin a new run.
+ * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A "run" is a chain of
+ * active configurations, in which each keeps the members of the one before. Acceptors that start with empty disks can
+ * begin a new run.
  *
  * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration contains
  * fewer. So any two quorums share an acceptor, unless that acceptor has lost its disk.
  *
  * Proposers create configurations in two phases. The configuration's number works like a ballot:
  *
- * 1. Acceptors persist the configuration. An acceptor does so only if the number is higher than that of every
- *    configuration it persisted before, and if no member of the active configuration is dropped. Once a quorum of its
- *    members has persisted it, the configuration is active, but proposers do not use it yet.
- * 2. Acceptors persist the fact that it is active, unless they have already persisted a later configuration. Once a
- *    quorum has done this, proposers use the configuration. All later active configurations keep its members.
+ * 1. Acceptors persist the configuration. An acceptor refuses if it has already persisted an equal or higher number, or
+ *    if a member of the active configuration would be dropped. The new configuration is active once a quorum of its
+ *    members has persisted it. Proposers still wait for step 2 before they use it.
+ * 2. Acceptors persist the fact that the configuration is active, unless they have already persisted a later
+ *    configuration. Once a quorum has done this, proposers use the configuration. All later active configurations keep
+ *    its members.
  *
  * A configuration that was persisted but never became active has no effect.
  */
@@ -37,7 +38,7 @@ export const isMember = ({ members }: Configuration, node: NodeId, disk: string)
 export const mayVote = (configuration: Configuration, node: NodeId, disk: string, bugs: Bugs): boolean =>
   isMember(configuration, node, disk) || (bugs.has('wiped-member-votes') && hasOtherDisk(configuration, node, disk));
 
-/** Whether the configuration contains this node with another disk. */
+/** Whether the configuration lists this node, but with a different disk id. */
 export const hasOtherDisk = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk !== disk);
 
@@ -58,8 +59,8 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
  * Whether two configurations belong to the same run (see the top of this file). Either of two conditions is enough:
  *
  * - Every node that is listed in both has the same disk in both.
- * - They share a quorum of members, which configurations of different runs never do. This condition is needed because a
- *   configuration that no proposer uses yet may list another disk for some node.
+ * - They share a quorum of members, which configurations of different runs never do. The first condition alone is too
+ *   strict: until proposers use a configuration, it may disagree with others of its run about a node's disk.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -75,7 +75,7 @@ export function handleAcceptorStatus(
     );
   proposer.reports.set(from, mergeAcceptorStatus(before?.disk === disk ? before : null, disk, status, answeredProbe));
   tryActivateConfiguration(proposer, effects);
-  // If this acceptor is not a member yet, proposes a configuration that adds it. Only members vote, and the cluster may
+  // Proposes a configuration that adds this acceptor, if it is not a member yet. Only members vote, and the cluster may
   // need its vote to reach a quorum.
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
@@ -149,7 +149,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       ({ persistedConfiguration }) => persistedConfiguration,
     );
     const isEnough = persistedBy >= quorum || (needsOneAcceptor && persistedBy > 0);
-    // The proposer waits for a few probes, so that the other members can persist the configuration, too.
+    // The proposer waits a few probe intervals, so that the other members can persist the configuration, too.
     if (
       isEnough &&
       (needsOneAcceptor ||
@@ -188,8 +188,8 @@ function recentReports({ reports, probeCount, probesOutstanding }: Proposer): Ma
 }
 
 /**
- * Proposes a configuration of all acceptors that answer. If some are missing, the proposer first waits for a few
- * probes.
+ * Proposes a configuration of all acceptors that answer. If some are missing, the proposer first waits a few probe
+ * intervals.
  */
 function formFirstConfiguration(proposer: Proposer): void {
   const { quorum, probeCount, acceptorsMax } = proposer;
@@ -288,8 +288,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration of the run (one life of the broadcast) that this proposer has joined. If it
- * has joined none yet, it chooses the run with the most acceptors in `answers`.
+ * Returns the latest active configuration of this proposer's run (see configurations.ts). If the proposer has not
+ * joined a run yet, it chooses the run with the most acceptors in `answers`.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -314,8 +314,9 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
 /**
  * Guesses the active configuration from acceptors with disks of version 0.1.0. That version did not record which
  * configuration is active. But if such an acceptor has promised a ballot, some configuration must have been active. The
- * guess is the configuration that most acceptors persisted. The guess gets number -1, so that a quorum has to persist
- * the same members again as a new configuration.
+ * guess is the configuration that most acceptors persisted. The guess gets number -1, below every persisted number. A
+ * proposer keeps a configuration only if it has the highest number, so a quorum has to persist these members again
+ * under a new number.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -331,8 +332,8 @@ const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised =
 
 /**
  * Returns the members of the next configuration. All members of active configurations stay. An acceptor that has
- * answered is added if it is new or belongs to the same run as `base`. If a node id appears with two disks, the disk
- * that was listed first is kept.
+ * answered is added if it is new or belongs to the same run as `base` (see configurations.ts). If a node id appears
+ * with two disks, the disk that was listed first is kept.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

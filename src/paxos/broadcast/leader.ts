@@ -123,7 +123,7 @@ export function handlePromise(
   const { leadership, quorum, bugs } = proposer;
   raiseHighestRound(proposer, from, disk, message.ballot);
   if (!isFromMember(proposer, from, disk)) return;
-  // Every promise goes to all proposers, so this one may be for another process with the same id.
+  // Promises go to all proposers, so this promise may be meant for another process that was started with our id.
   if (message.to !== proposer.disk && !bugs.has('counts-twins-promises')) return;
   if (leadership?.type !== 'candidacy' || !isSameBallot(leadership.ballot, message.ballot)) return;
   if (message.from !== leadership.firstSlot || leadership.promisingAcceptors.has(from)) return;

@@ -40,9 +40,9 @@ export type Proposer = {
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
-   * The configuration that this proposer asks the acceptors to persist. `proposedAtProbe` is the `probeCount` at which
-   * it began to ask. Once a quorum has persisted the configuration, `isActive` becomes true. The proposer then asks the
-   * acceptors to persist that fact, too.
+   * The configuration that this proposer asks the acceptors to persist. `proposedAtProbe` is the value of `probeCount`
+   * when the proposer first asked. Once a quorum has persisted the configuration, `isActive` becomes true. The proposer
+   * then asks the acceptors to persist that fact, too.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -138,7 +138,7 @@ export type Campaign = {
   endSlot: Slot;
   /** Ticks of the `lead` timer since the last answer. */
   ticksWithoutAnswer: number;
-  /** Extends the campaign's timeout on a slow network: the measured round trip to the acceptors, in ticks. */
+  /** The measured round trip to the acceptors, in ticks. It extends the campaign's timeout on a slow network. */
   readonly extraWaitTicks: number;
 };
 
@@ -327,8 +327,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce of a probe. The nonce may happen to be 0, which also marks an unrequested status. The answers to
- * that probe are then treated as unrequested.
+ * Returns the nonce of a probe. The nonce may happen to be 0, which also marks a status that an acceptor sent without
+ * being probed. The answers to that probe are then treated as unrequested.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

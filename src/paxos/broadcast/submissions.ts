@@ -67,7 +67,7 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
 }
 
 /**
- * Marks values as received after this leader has adopted them from an earlier leader. If a client resends these values,
+ * Marks the values that this leader has adopted from an earlier leader as received. If a client resends these values,
  * they are not queued again.
  */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
@@ -89,8 +89,8 @@ function forEachRange(ranges: ValueRanges, visit: (session: number, first: numbe
 }
 
 /**
- * Sends each session a `submit-ack` for all of its decided values. If their ranges do not fit in a message, only the
- * latest ranges are sent.
+ * Sends each session a `submit-ack` for all of its decided values. The ack lists them as ranges. If these do not fit in
+ * a message, only the latest ranges are sent.
  */
 export function sendSubmitAcks(
   { groupMembers }: Proposer,
@@ -118,9 +118,9 @@ export function sendSubmitAcks(
  * messages get lost or queued.
  */
 const resendsBeforeForwarding = 5;
-/** After this many probes without a request, the proposer assumes that a client has its answer or has given up. */
+/** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
-/** Forwarding ends after this number of probes, because the client may be able to reach the leader again. */
+/** Forwarding ends after this many probe intervals, because the client may be able to reach the leader again. */
 const forwardingProbesMax = 100;
 /**
  * A proposer campaigns against the leader once a client has resent the same values this many times. The number doubles

@@ -16,7 +16,7 @@ export const broadcastTimerWaits = {
   learn: { minMs: 50, maxMs: 80, growthPercent: 100, ceilingMs: 80 },
 } as const satisfies { readonly [name: string]: TimerWait };
 
-/** Proposers with lower ids probe more often, so that two rarely campaign at the same time. */
+/** Proposers with lower ids probe more often. They thus tend to campaign first, and two rarely campaign at once. */
 export function probeWait(self: NodeId): TimerWait {
   const minMs = 30 + 50 * Math.min(idInGroup(self), 6);
   return { minMs, maxMs: minMs + 40, growthPercent: 100, ceilingMs: minMs + 40 };
@@ -25,16 +25,17 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor gives up on its leader after it has sent this many regular statuses without hearing the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * How long a proposer waits for missing acceptors, counted in probes. After that, it forms a configuration without
- * them, or activates a configuration that they have not persisted.
+ * How long a proposer waits for missing acceptors, in probe intervals. After that, it forms a configuration without
+ * them, or activates a configuration that the missing acceptors have not persisted.
  */
 export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One late answer raises the estimate of the network's delay (`probesOutstanding`) by at most this many probes. Without
- * the limit, a single very late answer would make the network seem slow, and stale answers would then count as recent.
- * On a network that really is slow, all answers are late, so the increases add up to the real delay.
+ * One late answer raises the estimate of the network's delay (`probesOutstanding`) by at most this many probe
+ * intervals. Without the limit, a single very late answer would make the network seem slow, and stale answers would
+ * then count as recent. On a network that really is slow, all answers are late, so the increases add up to the real
+ * delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
@@ -50,11 +51,11 @@ export const checkQuorumTicks = 12;
 /** Returns how many ticks of the `lead` timer can pass while this proposer sends `lag` probes. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
-/** A leader probes the acceptors once in this number of ticks. */
+/** The number of ticks between a leader's probes of the acceptors. */
 export const ticksPerProbe = 8;
 /**
- * A learner uses this number of ticks for two timeouts. If no proposal or vote arrives in that time, the learner drops
- * its undecided slots. If no acceptor is heard in that time, the learner forgets its configuration, unless it has
+ * The length, in ticks, of each of a learner's two timeouts. If no proposal or vote arrives in that time, the learner
+ * drops its undecided slots. If no acceptor is heard in that time, the learner forgets its configuration, unless it has
  * already learned a decision.
  */
 export const silentTicksMax = 20;
@@ -82,12 +83,12 @@ export const inFlightMessagesMax = 64;
 export const inFlightSlotsMin = 8;
 /** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
 export const queuedCharactersMax = 4_000_000;
-/** Maximum length of the list `above` in one `submit-ack`. Each range takes two entries. */
+/** Maximum length of the list `above` in one `submit-ack`. The list holds ranges, with two entries for each. */
 export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */
 export type SizeLimits = {
-  /** Limit for one batch text, in a client's message or in a slot. */
+  /** Length limit for one encoded batch of commands, in a client's message or in a slot. */
   readonly batchLength: number;
   /** Limit for all texts of a message together. */
   readonly messageLength: number;

@@ -3,17 +3,16 @@
  * lowest id is the seed, which creates the first configuration. All other replicas send `join` until a member answers.
  * Joining gives a replica no vote: only commands in the log add members.
  *
- * The seed must never create a second log beside an existing one. So it first proves that no initial member knows a
+ * The seed must never create a second log beside an existing one. It first proves that no initial member knows a
  * configuration. It probes all of them in two rounds, and goes on only if each answers `bootstrap-empty` in both
- * rounds, from the same disk. A disk that knows a configuration never becomes empty again. So a disk that is empty in
- * the second round was empty before, too. This means that all the disks were empty at the same moment: between the two
- * rounds. Answers to probes from before a restart of the seed do not count.
+ * rounds, from the same disk. A disk that knows a configuration never becomes empty again, so all these disks were
+ * empty at one moment: between the two rounds. Answers to probes from before a restart of the seed do not count.
  *
  * Three further rules:
  * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
  * - Any message that only members send proves that a cluster exists.
- * - If the seed is the only initial member, replicas that joined later may still have the log. So the seed asks those
- *   replicas twice, and bootstraps only if none of them answers.
+ * - If the seed is the only initial member, replicas that joined later may still have the log. The settings list them
+ *   as `joiners`. The seed asks them twice, and bootstraps only if none of them answers.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. Once a result contains
@@ -69,8 +68,8 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 
 /**
  * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`. The
- * seed node, which is to create the cluster, sends `join` too, because a cluster may exist already. A seed without
- * other replicas sends nothing.
+ * seed node, which is to create the cluster, sends `join` too, because a cluster may exist already. If the settings
+ * list no other replica, the seed sends nothing.
  *
  * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
  * cluster, so it behaves like any joining node.
@@ -108,8 +107,9 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Records that an initial member knows no configuration. Replies to earlier rounds do not count. Once all other initial
- * members have replied in two rounds, this node creates the first configuration.
+ * Records that an initial member knows no configuration. The seed probes in rounds, and ignores replies to any round
+ * but the current one. It creates the first configuration once all other initial members have replied in two
+ * consecutive rounds, from the same disks.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -146,7 +146,7 @@ export function handleJoinReply(configurations: readonly MemberConfiguration[]):
   return { effects: adoptMembers(configurations), configurations };
 }
 
-/** Asks for the members again. Call it only while this replica does not know the members. */
+/** Asks for the member list again. Call it only while this replica does not know the members. */
 export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly attempt: number }): BootstrapResult {
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
@@ -278,8 +278,8 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that are ignored unless the sender has the same log. The other types must get through, because they are
- * needed to compare logs.
+ * Message types that are ignored unless the sender has the same log identity. The other types must get through, because
+ * they are needed to compare logs.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -294,8 +294,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most messages are ignored unless the sender has the same log. If that is
- * still unknown, the replica sends `join` to find out. The sender will resend the ignored message later.
+ * Whether this replica may handle the message. Most messages are ignored unless the sender has the same log identity.
+ * If that is still unknown, the replica sends `join` to find out. The sender will resend the ignored message later.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -316,8 +316,8 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, to find out which of them have the same log. Called as soon as this replica knows
- * the members, so that its first campaign need not wait for the replies.
+ * Sends `join` to all other replicas, to find out which of them have the same log identity. Called as soon as this
+ * replica knows the members, so that its first campaign need not wait for the replies.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -351,12 +351,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether both replicas have the same log, or null if this is unknown. In the same log, configurations with the same
- * number have the same members.
+ * Whether both replicas have the same log identity, or null if this is unknown. In the same log, configurations with
+ * the same number have the same members.
  *
- * The two lists may have no number in common, because a disk written by version 0.1.0 may lack the earliest
- * configurations. Then nothing can be compared. A replica that is ahead (all its configurations are later than ours) is
- * trusted. A replica that is behind has nothing to teach us, and stays unknown.
+ * Their lists of configurations may have no number in common, because a disk written by version 0.1.0 may lack the
+ * earliest configurations. Then nothing can be compared. A replica that is ahead (all its configurations are later than
+ * ours) is trusted. A replica that is behind has nothing to teach us, so the result is null.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -400,7 +400,7 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
  *
  * If the nodes are started by hand, an initial member trusts only a sender that is or was a member. The reason: all
  * initial members may have lost their disks while a non-voting replica of the old log is still running. Its reply would
- * make them join the old log, when they must bootstrap a new one.
+ * make them join the old log instead of bootstrapping a new one.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

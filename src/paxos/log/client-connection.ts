@@ -13,7 +13,7 @@ import { batchLengthMax, createCommandFormatter } from '../command.js';
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
-/** Number of rounds of resends to one replica after which the client tries the next one. */
+/** The client tries the next replica after this many rounds of resends. */
 const roundsBeforeFailover = 2;
 /** Number of rounds without any result after which the client resends to all replicas. */
 const roundsBeforeBroadcast = 4;
@@ -121,8 +121,8 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
 }
 
 /**
- * Treats `from` as the leader, because it sent a result. Results come from the leader, or from a replica that forwards
- * for this client.
+ * Treats `from` as the leader, because it sent a result. It is either the leader, or a replica that forwards this
+ * client's requests to the leader.
  */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
@@ -256,7 +256,7 @@ const initialRingCapacity = 64;
 const sequenceWindowMax = 16_384;
 
 /**
- * The highest sequence number, since messages contain it as an unsigned 32-bit number. After it, a session starts no
+ * The highest possible sequence number (messages store it as an unsigned 32-bit number). After it, a session starts no
  * more operations.
  */
 const sequenceMax = 0xffff_ffff;
@@ -315,7 +315,7 @@ export function completeOperation(outstanding: OutstandingOperations, sequence: 
   return operation;
 }
 
-/** Yields the unanswered operations by sequence number. */
+/** Yields the unanswered operations in order of sequence number. */
 function* unansweredOperations({
   operationRing,
   answeredUpTo,

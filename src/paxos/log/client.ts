@@ -60,7 +60,7 @@ export type LogClient = {
   readonly pendingRequests: PendingRequest[];
   workload: Workload | null;
   lanes: Lane[];
-  /** Number of operations of the generated load that were started. */
+  /** How many operations the generated load has started. */
   startedLoadOperations: number;
   unansweredLoadOperations: number;
 };
@@ -135,8 +135,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane (a scripted list of operations) after a pause. The timer may have been set for a
- * lane of the previous workload. That does no harm, because it only shortens a pause.
+ * Starts the next operation of a lane (a scripted list of operations) after a pause. If the workload was replaced
+ * during the pause, the timer still belongs to the old workload. That does no harm, because it only shortens a pause.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -219,7 +219,7 @@ function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
 
 /**
  * Returns the next operation that may start, or null. After `end-session`, replicas execute no more operations from
- * this session. So that command waits until all other operations are answered and the workload has none left.
+ * this session. `end-session` therefore waits until all other operations are answered and the workload has none left.
  */
 function takeNextRequest(client: LogClient): PendingRequest | null {
   const { pendingRequests, outstanding, lanes } = client;
@@ -355,7 +355,8 @@ function operationPartsOf(session: number): typeof cachedOperationParts {
 }
 
 /**
- * Padding strings by length. They are cached because building one takes as long as generating the rest of an operation.
+ * A cache of padding strings, indexed by length. It exists because building one takes as long as generating the rest of
+ * an operation.
  */
 const cachedPaddings = { '.': [''], ' ': [''] };
 

@@ -3,13 +3,13 @@
  *
  * 1. Election timeout: a replica that hears no leader until this timeout starts a pre-vote.
  * 2. Pre-vote: it asks the other members whether they hear a leader. This raises no ballot.
- * 3. Campaign: if a phase-1 quorum hears no leader, it sends a prepare with a new, higher ballot (Raft: requests
- *    votes).
+ * 3. Campaign: if a phase-1 quorum hears no leader, the replica sends a prepare with a new, higher ballot (Raft:
+ *    requests votes).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, it leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies to it for an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot stops and follows that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. It resumes
- *    if it cannot win a new election and no other replica has won one.
+ * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If it is
+ *    unable to win a new election, it resumes with the old ballot, provided that no other replica has won one.
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
  * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
@@ -100,7 +100,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate gives up on its `scout-resend` timer, not on this one.
+    resetElectionTimer(replica, effects); // Only the `scout-resend` timer makes a candidate give up.
   }
 }
 
@@ -318,9 +318,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised at all. Each promise covers the slots from some first slot on, so all of them
- * cover the highest possible slot. That is `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` reserves `MAX_SAFE_INTEGER`
- * for "no quorum".
+ * Whether a phase-1 quorum has promised, for whichever slots. Each promise covers all slots from some slot on, so
+ * asking about the highest possible slot counts every promise. We use `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor`
+ * reserves `MAX_SAFE_INTEGER` for "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -416,7 +416,8 @@ function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, le
 
 /**
  * Steps down if the ballot `by` is higher than this replica's own. The replica then follows that ballot for an election
- * timeout before it campaigns again. Otherwise two candidates could preempt each other forever (duelling proposers).
+ * timeout before it campaigns again. Without this wait, two candidates could preempt each other forever (duelling
+ * proposers).
  */
 export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, effects: Effect[]): void {
   const { leadership, scout } = replica;
@@ -492,8 +493,8 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * Ends the wait for pre-vote replies, so that a leader that stepped down after check-quorum may resume. Replies that
- * arrive later still count, until the election timeout starts the next pre-vote.
+ * The pre-vote has not led to a campaign in time. So a leader that stepped down after check-quorum now tries to resume
+ * with its old ballot. The pre-vote stays open for late replies until the election timeout starts the next one.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;

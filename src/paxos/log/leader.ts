@@ -84,7 +84,7 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   let isFree = false;
   while (leader.nextSlot < end) {
     const slot = leader.nextSlot;
-    // The members that vote on slot s are known only once slot s - window has been applied.
+    // The members that vote on slot s are known only once slot (s - window) has been applied.
     const configuration = configurationAt(membership, slot, learner.appliedBelow);
     if (configuration === null) break;
     // The leader must wait for promises from a quorum of this slot's members. Without them it could miss a value that
@@ -285,8 +285,8 @@ function fitsSameDatagram(
   return others.length === to.length && others.every((node, index) => node === to[index]);
 }
 
-// The queue of commands that wait for a slot. Each entry is a batch text from a client's request, not a single command.
-// The leader joins whole entries into the batch of a slot, and never splits an entry.
+// The queue of commands that wait for a slot. Each entry is one client request, which may hold several
+// commands. The leader joins whole entries into the batch of a slot, and never splits an entry.
 
 function createCommandQueue(): CommandQueue {
   return { commandTexts: [], commandCounts: [], firstWaitingIndex: 0, commandCount: 0, characterCount: 0 };

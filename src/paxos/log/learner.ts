@@ -54,8 +54,8 @@ export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: S
 }
 
 /**
- * Handles an accept that arrives after the leader has announced its slots as decided. The values that this replica has
- * just accepted in those slots are the decisions.
+ * Handles an accept that arrives after the leader has announced the accept's slots as decided. The values that this
+ * replica has just accepted in those slots are the decisions.
  */
 export function decideLateAcceptedSlots(
   replica: Replica,
@@ -180,8 +180,8 @@ export function reportChatLines({ learner }: Replica, effects: Effect[]): void {
   learner.reportedChatLineCount = lines.length;
 }
 
-// Catch-up: a replica asks others for decided slots that it misses. The reply contains decisions, or the first part of
-// a snapshot if the sender has compacted these slots. A replica never reports accepted values as decisions, because
+// Catch-up: a replica asks others for decided slots that it is missing. The reply contains decisions, or the first part
+// of a snapshot if the sender has compacted these slots. A replica never reports accepted values as decisions, because
 // they are only votes.
 
 /** Asks the replica `from` for decisions, if this replica knows that it is behind. At most one request is pending. */
@@ -190,7 +190,7 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // If the next slot is decided but not applied, this replica does not know the configuration yet. A catch-up request
+  // A decided next slot stays unapplied only if this replica does not know the configuration yet. A catch-up request
   // would not help with that.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;

@@ -3,8 +3,8 @@
  * name before the message, as in `Ann: hello`. `history` and `history COUNT` return the latest messages, as many as fit
  * in a result.
  *
- * Two reads serve programs that follow the chat. `messages` returns the number of messages. `messages after NUMBER`
- * returns the messages after that one, each prefixed by its length (see base-36.ts).
+ * Two read operations are meant for programs that follow the chat. `messages` returns the number of messages. `messages
+ * after NUMBER` returns the messages after that one, each prefixed by its length (see base-36.ts).
  */
 import { formatField, parseFields } from '../../base-36.js';
 import type { App } from '../../app.js';

@@ -44,7 +44,7 @@ export const kv: App<KeyValueStore> = {
   read: (store, operation) => (kv.isRead(operation) ? kv.execute(store, operation) : usage),
   save(store) {
     // Values are slices of batches, and a slice keeps its whole batch in memory. So each value is replaced by a copy.
-    // This is done only here, at a snapshot, because the log keeps the batches in memory until then.
+    // This is done only here, at a snapshot, because the log keeps the batches in memory until then anyway.
     for (const [key, value] of store) store.set(key, detachedCopy(value));
     return [...store.keys()]
       .sort()
