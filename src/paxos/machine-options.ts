@@ -11,12 +11,13 @@ export type ClientTask = {
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
   /**
-   * Delay before the client begins, in milliseconds at full pace. For single decrees it counts from the START message.
+   * Delay before the client begins, in milliseconds without slow motion. For single decrees it counts from the START
+   * message, which ends the ring election.
    */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */
   readonly workload?: Workload;
-  /** The values, for a client of an atomic broadcast. `value` is then null. */
+  /** The values that a client of an atomic broadcast submits. If this is set, `value` is null. */
   readonly values?: ValuesPlan;
 };
 

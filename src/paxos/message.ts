@@ -61,8 +61,7 @@ export type LogMessage =
       readonly decided: Slot;
     }
   /**
-   * Phase 2b: the sender has durably accepted `count` slots from `first` on at this ballot. Only the leader receives
-   * it.
+   * Phase 2b, to the leader only: at this ballot, the sender has durably accepted `count` slots starting at `first`.
    */
   | { readonly type: 'slot-accepted'; readonly ballot: Ballot; readonly first: Slot; readonly count: number }
   /**
@@ -92,7 +91,7 @@ export type LogMessage =
       /** History hash of all slots below `durable`. Present only in the message about a new snapshot. */
       readonly history?: number;
     }
-  /** Pre-vote: asks whether the receiver hears a leader. It raises no ballot. */
+  /** Pre-vote: asks whether the receiver still hears from a leader. No node's ballot changes. */
   | { readonly type: 'pre-vote'; readonly nonce: number }
   | {
       readonly type: 'pre-vote-reply';
@@ -144,10 +143,10 @@ export type LogMessage =
  */
 export const stateVersionsPerStart = 1 << 20;
 
-// Messages of the atomic broadcast. It also uses these messages of the replicated log: slot-prepare, slot-promise,
-// slot-accept, slot-rejected, heartbeat, catch-up and decisions. Each message goes to a whole multicast group, since
-// nodes do not know each other beforehand. An acceptor chooses a random disk id at its first start, and configurations
-// list acceptors by these ids.
+// Messages of the atomic broadcast. The broadcast also uses these messages of the replicated log: slot-prepare,
+// slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions. Each message goes to a whole multicast
+// group, since nodes do not know each other beforehand. An acceptor chooses a random disk id at its first start, and
+// configurations list acceptors by these ids.
 
 export type BroadcastMessage =
   /**
@@ -163,7 +162,7 @@ export type BroadcastMessage =
     }
   /**
    * Leader to clients, and to proposers that forward for a client. All values of the session up to `acknowledgedUpTo`
-   * are decided, and so are those in the ranges `above` (first, last, first, last, ..., ascending).
+   * are decided, and so are those in `above`, which lists ranges in ascending order: [5, 7, 9, 9] means 5 to 7, and 9.
    */
   | {
       readonly type: 'submit-ack';
@@ -197,8 +196,8 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration. The acceptor sends the last one that it persisted instead if it knows no
-       * active one, or if it is answering a probe that contained a configuration.
+       * Normally the active configuration. In two cases it is the acceptor's last persisted configuration: the acceptor
+       * knows no active one, or it is answering a probe that contained a configuration.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;

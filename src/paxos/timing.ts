@@ -1,7 +1,9 @@
 /**
- * Retry delays, in milliseconds at full pace (real time; see src/faults/pace.ts). A slower pace stretches the timers
- * and also delays messages. At the normal pace, for example, timers take 20 times as long, and a round trip takes up to
- * 900 ms, which is 45 ms in the units of these delays. Nothing is resent before a reply could have arrived.
+ * Retry delays in milliseconds. Nothing is resent before a reply could have arrived.
+ *
+ * The values apply in real time, which is called "full pace" (see src/faults/pace.ts). All other paces are slow motion:
+ * they stretch the timers and delay messages. For example, the pace "normal" makes timers 20 times as long, and a round
+ * trip takes up to 900 ms. That corresponds to 900 / 20 = 45 ms here.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

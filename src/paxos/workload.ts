@@ -5,7 +5,7 @@ export type Workload =
   | {
       readonly type: 'lanes';
       readonly lanes: readonly (readonly string[])[];
-      /** Minimum of the random pause before each operation, in milliseconds at full speed (no slow motion). */
+      /** Minimum length of the random pause before each operation, in milliseconds at full speed (no slow motion). */
       readonly pauseMinMs: number;
       readonly pauseMaxMs: number;
     }

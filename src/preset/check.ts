@@ -291,7 +291,7 @@ const valueAtPath = (data: unknown, path: DataPath): unknown =>
 
 type NodeReference = { readonly path: DataPath; readonly id: number | undefined };
 
-/** Keys of a planned fault whose numbers are not node ids. All other numbers are node ids. */
+/** In a planned fault, a number is a node id unless it is the value of one of these keys. */
 const nonNodeIdKeys: ReadonlySet<string> = new Set<keyof PlannedFault>(['at', 'loss']);
 
 const nodeReferencesIn = (path: DataPath, fault: PlannedFault): readonly NodeReference[] => [

@@ -43,7 +43,7 @@ export const titleFieldShapes = {
   ),
 };
 
-/** The keys for nodes that send to one another over UDP. */
+/** The preset keys for nodes that communicate over UDP. */
 export const udpTransportFieldShapes = {
   transport: v.optional(
     describe(

@@ -25,7 +25,7 @@ import { groupNames, groupOf, idsPerGroup, nodeInGroup } from '../paxos/groups.j
 import type { NodeAction, TimedEvent } from '../schema/preset.js';
 import type { SessionRequest } from '../schema/session.js';
 
-/** Parses a node in a text: its number or its label. */
+/** Parses a word that names a node, by number or by label. */
 const parseNodeIdOrLabel = (word: string): string | number => (/^\d+$/.test(word) ? Number(word) : word);
 
 /**

@@ -25,7 +25,7 @@ function parseDuration(text: string): number | null {
   return ms <= durationMaxMs ? ms : null;
 }
 
-/** Ends the help text of each time that the pace stretches. */
+/** The last sentence in the help text of every duration that grows in slow motion. */
 export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time is stretched too.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
@@ -107,7 +107,7 @@ export function singleLineShape(what: string) {
   );
 }
 
-/** The shape of a client's value. A number becomes the text that the user wrote. */
+/** The shape of a client's value. A number is kept as text, exactly as the user wrote it. */
 export function clientValueShape() {
   const message = expectedMessage('a value of 1 to 1000 characters, or null to type the value during the run');
   return v.nullable(
@@ -129,7 +129,7 @@ export function oneOfShape<const Names extends readonly string[]>(names: Names) 
 export const describe = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
   v.pipe(schema, v.description(text));
 
-/** The shape of a mapping that refuses unknown keys. If a key is missing, the error describes the expected value. */
+/** A schema for a mapping. Unknown keys are errors. If a key is missing, the error describes the expected value. */
 export function sectionShape<const Entries extends v.ObjectEntries>(entries: Entries) {
   const names = Object.keys(entries);
   return v.strictObject(entries, (issue) => {

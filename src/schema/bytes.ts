@@ -106,8 +106,8 @@ const uint32Max = 0xffff_ffff;
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * Encoded results up to this many bytes share one large buffer. Allocating a small buffer for each result would cost
- * more than copying its bytes.
+ * Results share one large buffer if they are at most this many bytes long. Allocating a small buffer for each result
+ * would cost more than copying its bytes.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();

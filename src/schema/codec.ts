@@ -6,7 +6,8 @@ import type { ByteReader, ByteWriter } from './bytes.js';
 
 export type Encoding<Value> = {
   /**
-   * Writes a value. Throws a RangeError if the value could not be read back. The error says which number is too large.
+   * Writes a value. Throws a RangeError if a reader would be unable to decode it. The error says which number is too
+   * large.
    */
   readonly write: (writer: ByteWriter, value: Value) => void;
   /** Reads a value. Never throws. If the reader reports a fault afterwards, ignore the result. */
@@ -14,7 +15,7 @@ export type Encoding<Value> = {
   readonly shape: RecordedShape;
 };
 
-/** The type of a value in recordings. trace-parser.ts creates the checks from it. */
+/** The type of a value in recordings. trace-parser.ts uses it to validate the values that it reads. */
 export type RecordedShape =
   | 'uint32'
   | 'count'

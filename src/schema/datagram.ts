@@ -149,8 +149,8 @@ export function decodeMessage(bytes: Uint8Array): { ok: true; message: Message }
   return fault === null ? { ok: true, message } : { ok: false, reason: fault };
 }
 
-// Encodes the datagrams of one node, thousands a second. The start of the header is encoded once for each receiver. A
-// message to several receivers is encoded only once.
+// Encodes the datagrams of one node, thousands a second. To save time, the start of each receiver's header is encoded
+// once and reused. Likewise, a message to several receivers is encoded only once.
 
 export type DatagramWriter = (
   to: { readonly node: NodeId; readonly disk: string },

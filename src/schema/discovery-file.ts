@@ -1,7 +1,7 @@
 /**
- * Discovery files let nodes that users start in terminals find the hub: the dashboard's server, to which nodes report.
- * Each file is named after its cluster, and is in the user's runtime folder. Only that user may read the file, since it
- * contains the token that controls the hub.
+ * When a user starts a node in a terminal, the node reads a discovery file to find the hub. The hub is the dashboard's
+ * server, to which nodes report. Each file is named after its cluster, and is in the user's runtime folder. Only that
+ * user may read the file, since it contains the token that controls the hub.
  */
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

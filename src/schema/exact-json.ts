@@ -1,6 +1,6 @@
 /**
  * Exact JSON for hosted programs. JavaScript rounds integers beyond 2^53, so two different ids could become equal. Such
- * an integer is kept as a marked text, and later written as a number again.
+ * an integer is kept as a string with a marker, and later written as a number again.
  */
 
 const longIntegerMark = '\\u0001';

@@ -48,7 +48,7 @@ export const messageKey = v.object({
   part: count,
 });
 
-/** Creates the shapes of a fault within a node: the request, and the event in the trace. */
+/** Creates two schemas for a fault inside a node: one for the request, and one for the event in the trace. */
 const nodeFaultShape = <Name extends string, EventType extends string, Fields extends v.ObjectEntries>(
   name: Name,
   eventType: EventType,

@@ -43,6 +43,6 @@ function timeNamespaceId(): string {
   try {
     return readlinkSync('/proc/self/ns/time');
   } catch {
-    return 'none'; // Other systems than Linux, and kernels before 5.6, have no time namespaces.
+    return 'none'; // Only Linux 5.6 and later has time namespaces.
   }
 }

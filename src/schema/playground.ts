@@ -121,7 +121,7 @@ export type PlayState = {
 
 export type Playground = {
   state(): PlayState;
-  /** Returns all records since the cluster was created. The first one is the record of the run. */
+  /** Returns all records since the cluster was created. The first one is the `run` record. */
   records(): readonly TraceRecord[];
   /**
    * Plays a command and returns null. If the command is impossible, nothing changes, and the result is a sentence with

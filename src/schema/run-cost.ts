@@ -8,7 +8,7 @@ const figure = v.pipe(v.number(), v.minValue(0));
 const timeDistribution = v.object({ medianMs: figure, p95Ms: figure, p99Ms: figure, maxMs: figure });
 
 export const runCost = v.object({
-  /** Number of messages between nodes, and between nodes and services, for each request of a client. */
+  /** Number of messages per client request. It counts messages among nodes, and messages to and from services. */
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**

@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * An event that a real or simulated node reports, other than a step that it took. `StepRecord` is included because a
- * node sends its current state in that format when a dashboard attaches.
+ * An event that a real or simulated node reports, other than a step that it took. The type includes `StepRecord`
+ * anyway, because a node sends its current state in that format when a dashboard attaches.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -183,7 +183,7 @@ const exactMicrosecondsMax = 64;
 
 export type LatencyCounter = {
   add(us: number): void;
-  /** Returns the counts since the last call, in ascending order. */
+  /** Returns the counts since the last call, sorted by latency, shortest first. */
   takeCounts(): readonly LatencyCount[];
 };
 

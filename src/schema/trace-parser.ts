@@ -31,8 +31,8 @@ import { diskRecordTable, logRecordTable } from './disk-records.js';
 import { encodings } from './encodings.js';
 import { messageTable } from './messages.js';
 
-// Shapes of messages and disk records in recordings. These shapes are created from the same tables as the encodings in
-// bytes.
+// Shapes of messages and disk records in recordings. These shapes are created from the same tables as the binary
+// encodings.
 
 const basicSchemas = { uint32, count, boolean: v.boolean(), disk: hex64, text, snapshot: snapshotText };
 

@@ -24,7 +24,7 @@ export function loadUserModule(file: string): unknown {
   }
 }
 
-/** Registers the state machine in the file as the app `custom` of this process. Throws an Error of one sentence. */
+/** Registers the state machine in the file as the app `custom` of this process. Errors have a one-sentence message. */
 export function loadStateMachine(file: string): void {
   const stateMachine = loadUserModule(file);
   const problem = stateMachineProblem(stateMachine);

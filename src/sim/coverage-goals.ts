@@ -226,7 +226,7 @@ const burstLossesMin = 4;
 
 export type CoverageGoal = (typeof singleDecreeCoverageGoals)[number] | (typeof logCoverageGoals)[number];
 
-/** The names of goals are keys in JSON reports, so they cannot change. These names need other words on the screen. */
+/** Display texts for goals with unclear names. The names cannot change, since JSON reports use them as keys. */
 const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGoal, string>([
   ['a crash before-persist', 'a crash just before a disk write'],
   ['a crash torn-persist', 'a crash in the middle of a disk write'],

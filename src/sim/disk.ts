@@ -2,8 +2,8 @@
  * A simulated disk: an append-only log of batches. A checkpoint replaces the whole log. If a batch was written but not
  * synced, it may or may not survive a crash. If the disk lies, it reports a sync, but keeps the data only in memory.
  *
- * If the world encodes messages, the disk contains the same bytes as the disk of a worker. Otherwise it contains the
- * records themselves.
+ * If the simulation encodes messages, the disk contains the same bytes as the disk of a worker. Otherwise it contains
+ * the records themselves.
  */
 import { type PersistRecord, diskWriteOf } from '../paxos/effect.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../schema/disk-records.js';

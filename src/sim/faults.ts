@@ -113,7 +113,7 @@ export function setFaults(
   faultContext.world.setFaults(rules, groups);
 }
 
-/** Ends all faults. Restarts or resumes the healthy nodes, and isolates all other nodes. */
+/** Ends all faults of `healthyNodes`, and restarts or resumes these nodes. All other nodes are isolated. */
 export function healCluster(faultContext: FaultContext, healthyNodes: ReadonlySet<NodeId>): void {
   const { world, nodes } = faultContext;
   const outsiders = nodes.filter((node) => !healthyNodes.has(node));

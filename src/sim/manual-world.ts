@@ -59,7 +59,7 @@ export type ManualWorld = {
   injectedMessageCount: number;
 };
 
-/** The first step number of a forged message. No scenario has as many real steps. */
+/** The first step number of a forged message. No scenario has that many real steps. */
 const firstInjectedStep = 1_000_000;
 
 /** Whether a command forged the message. */
@@ -215,8 +215,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Discards held messages whose receiver has exited. The node `restarted` counts as exited, although it is already
- * running again.
+ * Discards held messages whose receiver has exited. If `restarted` names a node, that node counts as exited, although
+ * it is already running again.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -53,9 +53,9 @@ export type WorldOptions = {
   readonly seed: number;
   readonly onRecord: (record: TraceRecord) => void;
   readonly createMachine: (options: MachineOptions) => Machine;
-  /** Whether datagrams are delivered as encoded 'bytes', or as objects ('handed-on', the default). */
+  /** Whether datagrams are encoded ('bytes') or delivered as objects ('handed-on', the default). */
   readonly wireFormat?: WireFormat;
-  /** Whether a message of a node to itself is sent over the network like all others. `SharedSettings` explains this. */
+  /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
    * Whether to simulate nodes that users start by hand, without a supervisor. Without a supervisor, nobody tells a node
@@ -110,7 +110,7 @@ const processKeyStride = nodeIdLimit;
 export const secondProcessKey = (node: NodeId, secondProcess: number): NodeId =>
   (node + secondProcess * processKeyStride) as NodeId;
 export const nodeOfProcess = (processKey: NodeId): NodeId => (processKey % processKeyStride) as NodeId;
-/** Returns the number of a process among the processes of its node. The first process has the number 0. */
+/** Returns the index of a process among the processes of its node, counting from 0. */
 export const processNumberOf = (processKey: NodeId): number => Math.floor(processKey / processKeyStride);
 
 /**
@@ -156,7 +156,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
 }
 
 /**
- * Whether a datagram names the disk of its receiver. A datagram to a multicast group names none, since it has several
+ * Whether a datagram's header has the receiver's disk id. A multicast datagram has none, since it has several
  * receivers.
  */
 const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
@@ -217,7 +217,7 @@ export const processKeyOf = ({ secondProcesses }: SimulatedNodes, node: NodeId, 
 export const isUp = (nodes: SimulatedNodes, node: NodeId): boolean => simulatedNodeOf(nodes, node).state === 'up';
 export const isDown = (nodes: SimulatedNodes, node: NodeId): boolean => simulatedNodeOf(nodes, node).state === 'down';
 
-/** Returns the phase of the node's process. Simulated processes start and exit at once. */
+/** Returns the phase of the node's process. Simulated processes take no time to start or exit. */
 export const processPhaseOf = (nodes: SimulatedNodes, node: NodeId): ProcessPhase => simulatedNodeOf(nodes, node).state;
 
 export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
@@ -356,7 +356,7 @@ function spawnProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void
   recordProcessEvent(nodes, simulatedNode, { type: 'ready', port, disk, canVote: hasVotingDisk(nodes, processKey) });
 }
 
-/** Counts the starts of the node over all of its processes. */
+/** Counts how often the node has started, summed over its processes. */
 function countIncarnations({ byProcessKey, secondProcesses }: SimulatedNodes, node: NodeId): number {
   const first = byProcessKey.get(node)?.incarnations.length ?? 0;
   return secondProcesses.reduce(

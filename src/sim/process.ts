@@ -36,8 +36,8 @@ export type Datagram = {
   readonly header: DatagramHeader;
   readonly message: Message;
   /**
-   * The encoded datagram, which the receiver decodes as a worker does. Null in a world that passes on header and
-   * message without encoding them.
+   * The encoded datagram, which the receiver decodes as a worker does. Null if the simulation skips encoding and
+   * delivers `header` and `message` as objects.
    */
   readonly bytes: Uint8Array | null;
 };
@@ -49,8 +49,8 @@ export type Datagram = {
 export type DeliveryFault = { readonly fate: DeliveryFaultRecord['fate']; readonly delayMs: number };
 /**
  * The form in which datagrams are delivered: as the bytes that workers send, or as objects ('handed-on'). Objects halve
- * the time of a simulation, and give the same trace. To prove this, a repeated seed runs once with bytes and once with
- * objects, and the two traces are compared.
+ * the time of a simulation, and give the same trace. To prove this, the determinism check runs a seed once with bytes
+ * and once with objects, and compares the traces.
  */
 export type WireFormat = 'bytes' | 'handed-on';
 
@@ -64,7 +64,7 @@ export type SharedSettings = {
   readonly traceLevel: TraceLevel;
   /** Whether a datagram names the disk of its receiver. A datagram to a multicast group does not. */
   readonly headerHasReceiverDisk: boolean;
-  /** Whether a node learns from which disk a message comes. */
+  /** Whether a node receives the sender's disk id with each message. */
   readonly inputHasSenderDisk: boolean;
   readonly wireFormat: WireFormat;
   readonly createMachine: (options: MachineOptions) => Machine;

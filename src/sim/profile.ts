@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** One schedule in this many lets the faults take away the quorum. */
   readonly runsPerQuorumLoss: number;
   /**
-   * The random action 'decree' opens a new decree only while there are fewer than this. A long schedule can still have
-   * more, since it also opens one each time that the faults begin again.
+   * The random action 'decree' opens a new decree only while there are fewer decrees than this. A long schedule can
+   * exceed the limit, since it also opens a decree each time that the faults begin again.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -38,7 +38,7 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Possible values for the maximum delay of a message that no fault affects. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /** One schedule in this many puts all nodes far apart, so that every message is slow. 0 means never. */
+  /** With a value of n, 1 in n schedules puts all nodes far apart, so that every message is slow. 0 means never. */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

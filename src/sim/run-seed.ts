@@ -67,8 +67,8 @@ export const singleDecreeEventsMin = 2_000;
  */
 const logEventsMin = 600;
 /**
- * Minimum number of events in a schedule of a broadcast. It is higher than for a log, since a datagram to a group is
- * one event at every receiver.
+ * Minimum number of events when an atomic broadcast is simulated. It is higher than for a log, since a datagram to a
+ * group is one event at every receiver.
  */
 const broadcastEventsMin = 3_000;
 const eventsMax = 1_000_000;

@@ -1,4 +1,4 @@
-/** Runs single seeds and adds up their results. A seed can be repeated to check that it is deterministic. */
+/** Runs seeds one at a time and adds up their results. A seed can be repeated to check that it is deterministic. */
 import type { TraceRecord } from '../schema/trace.js';
 import type { SeedRunOptions } from './run-seed.js';
 import { hashRandomRun, runJudgedWalk, runQuickWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';

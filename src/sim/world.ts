@@ -149,8 +149,8 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
 }
 
 /**
- * Schedules the counter reports of nodes. At trace levels without steps, nodes report their counters regularly, even if
- * nothing else happens.
+ * Schedules the nodes' reports of their counters. If the trace level omits steps, nodes report their counters
+ * regularly, even if nothing else happens.
  */
 function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs: number): void {
   const call = (): void => {

@@ -11,7 +11,7 @@ import { keepNewest } from '../paxos/update.js';
 
 /** Number of events between two index entries. */
 const defaultIndexSpacing = 8_000;
-/** Number of latest decrees that are remembered for certificates. */
+/** How many recent decrees are remembered, so that we can show why they were decided. */
 const latestDecreesMax = 512;
 /** Maximum length of `#lastingEvents`. The limit keeps memory bounded in a run of several days. */
 const clusterStateEventsMax = 10_000;

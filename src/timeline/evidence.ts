@@ -12,7 +12,7 @@ export function decreeNamedBy({ text, evidence }: Violation): Decree | null {
   return digits === undefined ? null : decreeNumber(Number(digits));
 }
 
-/** Returns the decree of the message that a step received, or null if it covers no decree or several. */
+/** Returns the decree of the message that a step received, or null if the message covers no decree or several. */
 export function onlyDecreeOf({ input }: StepRecord): Decree | null {
   const range = input.type === 'message' ? decreeRangeOf(input.message) : null;
   return range?.count === 1 ? decreeNumber(range.first) : null;
@@ -38,8 +38,8 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
 
 /**
  * Returns a predicate that finds the records of the quorum replies related to `step`:
- * - If `step` sends a vote, it matches the records that send a vote in the same ballot.
- * - If `step` proposes, it matches the records that send a promise for its ballot.
+ * - If `step` sends a vote, the predicate matches the records that send a vote in the same ballot.
+ * - If `step` proposes, the predicate matches the records that send a promise for its ballot.
  *
  * Returns null for any other step.
  */

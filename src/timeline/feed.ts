@@ -1,4 +1,4 @@
-/** Processes the records of a session in short slices, so that keys are handled between two slices. */
+/** Processes the records of a session in short slices, so that key presses are handled between two slices. */
 import { createJudge, type Judge } from '../checker/judge.js';
 import type { Verdict } from '../checker/verdict.js';
 import type { StoredRecords, Session } from '../schema/session.js';
@@ -41,8 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * With this `recordsMax`, the checkpoints take about 400 MB. Older records are dropped from memory, but remain in the
-   * recording. Checkpoints are far apart, so that taking them does not slow the dashboard down in a flood of records.
+   * Records beyond `recordsMax` are dropped from memory, oldest first, but remain in the recording. At that limit, the
+   * checkpoints take about 400 MB. They are far apart, so that taking them does not slow the dashboard down in a flood
+   * of records.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -220,7 +221,8 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Due records leave the reorder buffer after every record, so that their order does not depend on batch sizes.
+      // The reorder buffer is checked after every record, so that the order of its output does not depend on batch
+      // sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);
@@ -263,8 +265,8 @@ export function* inTimeOrder(records: readonly TraceRecord[]): Generator<TraceRe
 }
 
 /**
- * Whether this is the first or last record of a run. These two skip the wait for sorting: the first one is needed at
- * once for the nodes' labels, and no record follows the last one.
+ * Whether this is the first or last record of a run. These two do not wait in the reorder buffer: the first one is
+ * needed at once for the nodes' labels, and no record follows the last one.
  */
 export const isFirstOrLastRecord = ({ kind }: TraceRecord): boolean => kind === 'run' || kind === 'end';
 

@@ -15,8 +15,8 @@ const slotEventsMax = 25_000;
  * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null. Only parts of the run are
  * searched:
  * - For a slot: the events around that slot.
- * - For other text: first the events that changed the cluster's state. This search starts after `event` and wraps
- *   around. If it finds nothing, the oldest `eventsMax` events that are still kept are searched.
+ * - For other text: the events that changed the cluster's state, starting after `event` and wrapping around. If none
+ *   matches, the oldest `eventsMax` events that are still kept.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

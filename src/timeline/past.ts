@@ -12,7 +12,7 @@ import type { MessagesView } from '../views/messages.js';
 import type { UpdatableSlotsView } from '../views/slots.js';
 import type { UpdatableTrafficView } from '../views/traffic.js';
 
-/** The records. Events count from 1. */
+/** The records. Each record is one event, and events are numbered from 1. */
 export type PastRecords = {
   /** Adds the record of the next event. `place` is its position in the session, from 0. */
   add(record: TraceRecord, place: number): void;
@@ -27,7 +27,7 @@ export type PastRecords = {
 };
 
 /**
- * Old records are dropped, except those that later events depend on. At most this many of these exceptions are kept.
+ * Old records are dropped, except those that later events depend on. This constant limits how many of them are kept.
  * The first record of the run is always kept.
  */
 const clusterStateRecordsMax = 2_000;
@@ -257,7 +257,7 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 
 /**
  * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. Each list has thousands of
- * rows, and checkpoints that are far apart share none of them, so they would take too much memory.
+ * rows, and checkpoints that are far apart have no rows in common, so the lists would take too much memory.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -50,14 +50,14 @@ export type EvidenceEvents = {
   /** For each event of `proof`, the sentence about what it shows. */
   readonly texts: readonly string[];
   readonly senders: readonly number[];
-  /** The nodes that act in these events, and the nodes that the evidence names. */
+  /** The nodes that act in these events, and the nodes named in the violation's evidence. */
   readonly nodes: readonly NodeId[];
   /** The decree or slot of the violation; null if it is not about one. */
   readonly decree: Decree | null;
 };
 
 export type TimelineOptions = {
-  /** Number of records that are kept. The user can go back to any of these events. */
+  /** Number of records that are kept. The user can go back to any of them. */
   readonly recordsMax: number;
   /**
    * Number of events between two checkpoints. A jump has to process up to this number of events. If there are too many
@@ -116,7 +116,7 @@ export class Timeline {
    */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
-  /** Number of log lines before the newest event. */
+  /** Number of log lines before the newest event, and so the id of that event's first line. */
   #firstLineId = 0;
   #violations = 0;
 
@@ -181,7 +181,7 @@ export class Timeline {
     // checkpoint.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
     // `#nearCheckpoints` speed up stepping around one event, but each holds thousands of list rows. So they are dropped
-    // as soon as the user moves to an event that none of them helps with.
+    // as soon as the user moves to an event whose replay starts at a different checkpoint.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -220,7 +220,10 @@ export class Timeline {
     return this.#milestoneEvents[before] ?? null;
   }
 
-  /** Returns the event just before the first one that is later than `atMs`. Late reports after that one are ignored. */
+  /**
+   * Returns the last event before the run's time first exceeds `atMs`. Records can arrive out of order, so a later
+   * event may also have a time up to `atMs`. Such an event is ignored.
+   */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
     return later === null ? this.total : later - 1;
@@ -316,12 +319,12 @@ export class Timeline {
     return this.#records.recordAt(event)?.atMs ?? 0;
   }
 
-  /** Returns the event of the nearest earlier checkpoint, from which records can be replayed. */
+  /** Returns the event number of the nearest earlier checkpoint, from which records can be replayed. */
   checkpointEventBefore(event: number): number {
     return this.#checkpointBefore(Math.max(this.discarded, event - 1)).event;
   }
 
-  /** Replays the records between two events, and yields the log lines of each. */
+  /** Replays the records between two events, and yields the log lines of each record. */
   *linesBetween(begin: number, end: number): Generator<readonly EventLogLine[]> {
     const start = this.#checkpointBefore(begin);
     const chronicle = start.eventLog();
@@ -369,9 +372,9 @@ export class Timeline {
   /**
    * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
    *
-   * The range begins before the decree did; `marks` sets the margin, in entries of the `DecreeIndex`. The range has at
-   * most 2 * `eventsMax` records, and `isComplete` is false if it had to be cut. The result also includes older records
-   * that the range depends on.
+   * To leave a margin, reading starts `marks` entries of the `DecreeIndex` before the decree began. At most 2 *
+   * `eventsMax` records are read from there, and `isComplete` is false if some had to be left out. The result also
+   * includes any older records on which the returned ones depend.
    */
   recordsOfDecree(
     decree: Decree | null,

@@ -1,4 +1,4 @@
-/** Computes the certificates of a decree from the events up to a given one. */
+/** Computes a decree's certificates (the proof of why it was decided) from the events up to a given point. */
 import { DecisionCertifier } from '../checker/certificate/certificate.js';
 import type { Decree } from '../paxos/ballot.js';
 import { firstDecree } from '../schema/preset.js';

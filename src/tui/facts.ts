@@ -139,5 +139,5 @@ export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
   return nodesOf(facts).find((node) => node.label === name || String(node.node) === name) ?? null;
 }
 
-// Sorts nodes as the screen shows them: proposers, acceptors and hosted nodes first, then learners and clients, by id
-// within each group.
+// Sorts nodes as the screen shows them, in two groups that are each sorted by id. Proposers, acceptors and hosted nodes
+// form the first group. Learners and clients form the second.

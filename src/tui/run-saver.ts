@@ -25,7 +25,7 @@ import { plainMessageText } from './panes/message-pane.js';
 import { currentPage, plainPageText } from './pages/page.js';
 import type { WindowPage } from './panes/list-window.js';
 
-/** A request that this dashboard has sent. `atMs` is the time of the run when it was sent. */
+/** A request that this dashboard has sent. `atMs` is when it was sent, on the run's clock. */
 export type UserRequest = { readonly atMs: number; readonly request: SessionRequest };
 
 type SaveResult = { readonly isSaved: boolean; readonly text: string };
@@ -37,8 +37,8 @@ export type RunSaver = (
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
     /**
-     * The records that this kind of file needs in memory (see `recordsToSave`). A file that contains the whole run gets
-     * its records from `readAllRecords` instead.
+     * The in-memory records from which the file is written (see `recordsToSave`). A file that contains the whole run
+     * gets its records from `readAllRecords` instead.
      */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];

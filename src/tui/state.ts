@@ -85,7 +85,7 @@ type Overlay =
   /** A page with the full text of the line selected in `pane`. */
   | { readonly type: 'line'; readonly pane: 'eventLog' | 'messages'; readonly offset?: number }
   | { readonly type: 'violation'; readonly index: number; readonly offset?: number }
-  /** A page whose content a function computes, such as the page about the run. */
+  /** A page with computed content, such as the page about the run. */
   | { readonly type: 'page'; readonly content: PageContent; readonly offset: number }
   /** The comparison of two branches of a simulation. */
   | { readonly type: 'ways'; readonly offset: number }
@@ -121,18 +121,18 @@ type SlotSettings = { readonly isShown: boolean; readonly follow: boolean };
 type DiagramSettings = {
   readonly isShown: boolean;
   readonly follow: boolean;
-  /** Whether each node has a column, even if a role has many nodes. */
+  /** Whether each node has its own column. Otherwise, the nodes of a role share a column if there are many. */
   readonly showsAllColumns: boolean;
 };
 
-/** A sentence that replaces the footer until the next key or for some seconds. */
+/** A sentence that replaces the footer until a key is pressed or a few seconds have passed. */
 export type Notice = {
   readonly text: string;
   readonly tone: 'info' | 'warning' | 'error';
   readonly expiresAtMs: number;
 };
 
-/** A search through a long run, or an export of it. `progress` is the finished part, from 0 to 1. */
+/** A search or an export of a long run, in the background. `progress` goes from 0 to 1. */
 type BackgroundSearch = { readonly id: number; readonly text: string; readonly progress: number };
 
 /**
@@ -168,7 +168,7 @@ export type Tour = {
   readonly isDone: boolean;
   /** The value (a film title) that the student chose for the node Amy to propose. */
   readonly film: string;
-  /** Says why the task can no longer be completed, and how to return; else null. */
+  /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
   readonly offTrackReason: string | null;
   /** The student's answer, typed as `:answer ...`; empty until then. */
   readonly answer: string;
@@ -185,8 +185,8 @@ export type Guide = {
   readonly steps: readonly GuideStep[];
   readonly index: number;
   /**
-   * Whether the guide is a lecture. A teacher must not leave a lecture by pressing a wrong key. So the only way to end
-   * a lecture is to quit the dashboard.
+   * Whether the guide is a lecture. The only way to end a lecture is to quit the dashboard, so that a teacher cannot
+   * leave it by accident.
    */
   readonly isLecture: boolean;
   /**
@@ -239,7 +239,7 @@ export type State = {
    * only the events that prove the current violation.
    */
   readonly evidence: Guide | null;
-  /** Number of rows above the screen, for the tour or the guide. */
+  /** Number of rows at the top of the terminal that are reserved for the tour or the guide. */
   readonly tourRows: number;
   /** For each part of the tour, the step that opens when the student returns to this part. */
   readonly reachedTourSteps: readonly string[];
@@ -249,7 +249,7 @@ export type State = {
    */
   readonly screen: 'home' | 'opening' | 'run' | 'play' | 'closing';
   readonly home: Home;
-  /** The open target, or the target that is being opened. Null for a session that the caller had already opened. */
+  /** The home screen item that is open or being opened. Null if the caller passed in a session. */
   readonly openedTarget: HomeTarget | null;
   /** The view of the playground; null on other screens. */
   readonly playView: PlayView | null;
@@ -280,7 +280,7 @@ export type State = {
 export type Scroll =
   | { readonly by: 'line' | 'page' | 'end'; readonly direction: Direction }
   | { readonly by: 'match'; readonly direction: Direction }
-  /** Puts the cursor on the last line of the page, unless the pane has a cursor. */
+  /** Puts the cursor on the last line of the page, unless the pane already has a cursor. */
   | { readonly by: 'here' }
   /** Scrolls the page without moving a cursor, as the mouse wheel does. */
   | { readonly by: 'rows'; readonly rows: number }
@@ -447,7 +447,7 @@ export type ParsedCommand =
       readonly commands: readonly ScreenCommand[];
       /** New settings of the focused pane. The level applies to all panes. */
       readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
-      /** If the command does the same as a key press, the effect of that key. */
+      /** The effect of the equivalent key, if a key does the same as this command. */
       readonly effect?: KeyEffect;
     }
   | { readonly ok: false; readonly reason: string };

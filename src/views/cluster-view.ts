@@ -270,15 +270,15 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * For each kind of hosted program, the function that applies a step to the node's row. A hosted program is a black box,
- * so its steps contain only what can be observed from outside.
+ * Maps each kind of hosted program to the function that applies a step to the node's row in the node table. A hosted
+ * program is a black box, so its steps contain only what can be observed from outside.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
   course: foldStudentProgramStep,
 };
 
-/** State that only some protocols have, and the fields that these protocols add to a new row. */
+/** State that only some protocols have, and the fields that these protocols add to a new row of the node table. */
 type ProtocolFolds = Pick<ClusterFold, 'logView' | 'learnedValues'> & {
   addProtocolState(node: MutableNode): MutableNode;
 };
@@ -368,8 +368,8 @@ const mayVoteOrPropose = (roles: readonly Role[]): boolean => roles.includes('ac
 // Message loss: the share of messages from and to each node that the current fault rules drop.
 
 /**
- * Sets each node's `lossRatio` from the rules for that node. Returns the loss ratio (0 to 1) of the rules for all
- * links.
+ * Sets each node's `lossRatio` from the rules for that node. Returns the combined loss ratio (0 to 1) of the
+ * network-wide rules.
  */
 function applyLossRatios(nodes: Iterable<MutableNode>, rules: readonly FaultRule[]): number {
   const wide = rules.filter((rule) => rule.types === null);

@@ -15,7 +15,7 @@ type HostedMessageParts = {
 };
 
 const typeLengthMax = 40;
-/** Maximum length of the described fields. No screen shows more of one message. */
+/** Maximum length of the text that describes a message's fields. No screen shows more of one message. */
 const fieldsLengthMax = 300;
 /** Length that fits into two lines of a diagram. In the diagram, Enter shows the full message. */
 const shortTextLengthMax = 90;
@@ -62,7 +62,7 @@ function listMessageParts(list: readonly unknown[]): HostedMessageParts {
   };
 }
 
-/** Splits a text such as "PREPARE 1 2", or describes binary data with escapes. */
+/** Splits a text such as "PREPARE 1 2" into type and fields. Text with escaped bytes gets the type 'bytes'. */
 function textMessageParts(text: string): HostedMessageParts {
   if (/\\x[0-9a-f]{2}/.test(text)) return { type: 'bytes', otherFields: truncateFields(text) };
   const [, type = '', rest = text] = /^([A-Za-z][\w-]{0,39})[\s,:;|]+(.*)$/s.exec(text) ?? [];
@@ -82,7 +82,7 @@ function parseJsonOrUndefined(text: string): unknown {
 
 // Shorthand that the user types for requests: "write 3 hello" means {"type": "write", "key": 3, "value": "hello"}.
 
-/** The fields of each request, in the order in which they are typed. */
+/** The fields of each request, in the order in which the user enters them. */
 const fieldsByRequest: {
   readonly [Name in HostedSettings['workload']]: { readonly [type: string]: readonly string[] };
 } = {

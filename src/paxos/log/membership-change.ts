@@ -56,8 +56,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one change may be in progress. A second change could otherwise depend on members that the first change
-  // removes. `hasChangeInProgress` visits every slot in flight, so it is not called while the change waits for
-  // heartbeat replies.
+  // removes. The check visits every slot in flight, so we skip it while the new change awaits heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // An invalid change is proposed, too, because its result in the log tells the client the reason.
   if (after === null) return formatCommand(command);
@@ -71,7 +70,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 
 /**
  * Postpones the pending change, because no slot is free for it. Heartbeat replies that have already arrived no longer
- * count: their senders may be down by the time a slot is free.
+ * prove that the new members are running: they may be down by the time a slot is free.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -99,8 +98,8 @@ function lacksActiveMembers(
 }
 
 /**
- * Returns how many heartbeats the leader has sent since it received this member's last reply. Only the heartbeats that
- * the timer sent count, not extra rounds such as those for reads.
+ * Returns how many heartbeats the leader has sent since it received this member's last reply. It counts only periodic
+ * heartbeats, not extra ones such as those for reads.
  */
 const missedHeartbeats = (leader: Leader, member: Member): number =>
   leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
@@ -145,9 +144,9 @@ function membersMissingForQuorum(
 }
 
 // Completion. Once the client learns that a change is done, users may switch off the removed members. The log must then
-// be safe with the new members alone, even if they lose as many disks as their quorums tolerate. So the leader answers
-// only once enough new members have applied all slots before the change. Until then, a `blocked` effect names the
-// members that lack these slots.
+// survive on the new members alone, even if some of them lose their disks (as many as the quorums tolerate). So the
+// leader answers only once enough new members have applied all slots before the change. Until then, a `blocked` effect
+// names the members that lack these slots.
 
 /** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
 export function recordFollowerStatus(

@@ -12,7 +12,7 @@ export type Membership = {
   /** Quorum sizes of the first configuration. Null if this configuration is not known yet. */
   readonly initialQuorums: QuorumSizes | null;
   /**
-   * The known configurations, sorted by `from`: from the oldest that is still needed to the newest, which may not be
+   * The known configurations, sorted by `from`. The first is the oldest that is still needed, and the last may not be
    * active yet. The array is never changed in place, because outgoing messages refer to it without copying.
    *
    * A joining node that lacks configuration 0 has an empty list. It cannot replay the log from slot 0, so it waits for
@@ -164,7 +164,7 @@ function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, s
 const additionCountOf = ({ additionCountByNode }: Membership, node: NodeId): number =>
   additionCountByNode.get(node) ?? 0;
 
-// Text format for snapshots: `window;2+2;node*timesAdded,...`, and a line for each configuration.
+// Text format for snapshots: `window;phase1+phase2;node*timesAdded,...`, then a line for each configuration.
 
 /**
  * Serializes the membership of a replica that has applied all slots below `slot`, including changes that are not active
@@ -275,7 +275,7 @@ export function parseMembershipChange(operation: string): ParsedChange {
  * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Other text
  * stays as it is.
  *
- * Clients do this before they send the command. Replicas cannot take this over: released versions refuse names, and old
+ * Clients do this before they send the command. Replicas cannot do it instead: released versions refuse names, and old
  * and new replicas must compute the same result for each command.
  */
 export function withNodeNumbers(operation: string): string {
@@ -316,7 +316,7 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  *
  * If a node has not asked to join, its disk id is unknown. The leader still proposes the command, which then fails with
  * a result that says so. The leader must not answer with this failure directly, because a resent copy of the command
- * could still be decided later.
+ * could still be decided later, and succeed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -1,4 +1,4 @@
-/** Recovery: restores what a replica promised, accepted, learned and applied from the records on its disk. */
+/** Recovery: reads a replica's disk records to restore what it promised, accepted, learned and applied. */
 import type { Effect, PersistRecord } from '../effect.js';
 import { type StateDump, trueSentences } from '../machine-options.js';
 import { checkpointOf, recoverCompactedBelow, recoverSnapshot } from './snapshots.js';

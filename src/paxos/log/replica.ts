@@ -234,8 +234,8 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
 // Messages. The table in src/paxos/README.md says which function handles which message.
 
 /**
- * Handles a message. `disk` is the sender's disk id. Votes, promises and ballots count only from members, and these are
- * identified by node and disk.
+ * Handles a message. `disk` is the sender's disk id. Votes, promises and ballots count only from members, and a member
+ * is identified by its node and disk.
  */
 function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMessage, effects: Effect[]): void {
   const { replica, bootstrap } = node;
@@ -397,8 +397,8 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // Some of these slots are decided and compacted here, so they get no vote. The sender may not know their decisions.
-  // So this replica sends it a snapshot that covers these slots.
+  // This replica has already compacted some of these slots, so it does not vote on them. The sender may not know their
+  // decisions, so it gets a snapshot that covers them.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }
@@ -507,8 +507,8 @@ function learnDecisions(
   const isNews = handleDecisions(replica, message, effects);
   if (isNews) applyAndPropose(replica, effects);
   persistDecidedBelow(replica, effects);
-  // Requests more only if the reply contained new decisions. Otherwise each duplicated reply would start its own chain
-  // of requests.
+  // Asks for more decisions only if this reply contained new ones. Otherwise each duplicated reply would start its own
+  // chain of requests.
   if (isNews) requestCatchUpIfBehind(replica, from, effects);
 }
 
@@ -537,7 +537,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
 
 /**
  * Whether a `join-reply` tells this replica something that it still needs. The first reply always does. After that, a
- * reply helps only if it contains configuration 0 and the replica still lacks the members.
+ * reply helps only if it contains the initial members (configuration 0) and the replica still does not know who the
+ * members are.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -200,8 +200,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // Keeps the durable decisions above the snapshot, since the checkpoint replaces their records. There can be some if
-  // the replica restarted with another snapshot interval, and takes a snapshot partway through replaying its log.
+  // Keeps the durable decisions above the snapshot, since the checkpoint replaces their records. These can exist if the
+  // replica restarts with a different snapshot interval and takes a snapshot in the middle of its replay.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);

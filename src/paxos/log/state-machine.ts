@@ -343,7 +343,7 @@ const initialRingLength = 8;
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {
-  /** The ring, whose length is a power of two. Sequence number n is at index n % length. 0 marks an empty entry. */
+  /** The ring, whose length is a power of two. Sequence number n is at index n % length. Empty entries hold 0. */
   #sequences: number[] = [];
   #results: string[] = [];
   #count = 0;

@@ -1,6 +1,6 @@
 /**
- * The state of a replica: plain data, which only its steps change. This file also has the helpers that several roles
- * share: who may vote, which slots the promises cover, and what is decided.
+ * The state of a replica: plain data that changes only when the replica takes a step. This file also has the helpers
+ * that several roles share: who may vote, which slots the promises cover, and what is decided.
  */
 import { type Ballot, decreeNumber, type NodeId, type Proposal, type Slot, maxSlot, slotPlus } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -165,11 +165,11 @@ type PreVote = {
   readonly nonce: number;
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
-  /** Whether the pre-vote still waits for replies. After its timeout, late replies still count. */
+  /** Whether the pre-vote is waiting for replies. Replies that arrive after its timeout count anyway. */
   isAwaitingReplies: boolean;
   /** Members that replied. */
   readonly preVoteRepliers: Set<NodeId>;
-  /** Members that hear no leader. */
+  /** The members that granted the pre-vote, because they do not hear from a leader. */
   readonly preVoteGranters: Set<NodeId>;
   /** Members that would let the suspended leader resume: they hear no leader and have promised no higher ballot. */
   readonly resumeGranters: Set<NodeId>;
@@ -325,8 +325,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * Replies count for this change only if their nonce is at least this number. Null while no slot is free for the
-   * change.
+   * Heartbeat replies prove that the new members are running only if their nonce is at least this number. Null while no
+   * slot is free for the change.
    */
   readonly heartbeatNonce: number | null;
 };
@@ -359,7 +359,7 @@ type RedirectedClient = {
   readonly client: NodeId;
   /** The ballot of the leader that the client was redirected to. */
   readonly ballot: Ballot;
-  /** The latest tick in which the client was redirected, and the number of such ticks. */
+  /** The latest tick in which the client was redirected, and the number of ticks with a redirect. */
   readonly lastRedirectTick: number;
   readonly redirectTickCount: number;
 };
@@ -433,8 +433,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns all member ids of this node with this disk, latest first. A node that was removed and added again has several
- * member ids. Its reply counts for each of them, because the older configuration may still be active.
+ * Returns all member ids that match both `node` and `disk`, latest first. A node that was removed and added again has
+ * several member ids. Its reply counts for each of them, because the older configuration may still be active.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];

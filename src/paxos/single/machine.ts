@@ -1,6 +1,6 @@
 /**
  * One node of the single-decree protocol. A node can have several roles. `step` passes each input to the right role,
- * and ignores messages whose sender does not have the role for them.
+ * and ignores messages from a sender in the wrong role.
  *
  * The table in src/paxos/README.md says which function handles which message.
  */
@@ -244,8 +244,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // A winner ignores this timer while it announces the roles. It may receive no election messages during that time,
-      // but the election has not stalled: another timer resends the announcement.
+      // A winner ignores this timer while it announces the roles. A lack of election messages does not mean that the
+      // election has stalled, since another timer resends the announcement.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':
@@ -268,7 +268,7 @@ const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => de
 
 /**
  * Handles a timer of an inactive decree (see `activeDecreesMax`). Clients and learners stop asking for the decision.
- * The proposer pauses until another node asks for it.
+ * The proposer pauses until another node asks for the decision.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

@@ -44,8 +44,8 @@ type ProposerState = {
   /** Timers that fired while this decree was inactive. They are handled when a node asks for the decision. */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * Number of timers that the proposer still handles for this decree once it is too old to be active. Further timers go
-   * to `postponedTimers`. See `activeDecreesMax` and `reactivateDecree`.
+   * Number of timers that the proposer still handles once this decree is too old to be active. Further timers go to
+   * `postponedTimers`. See `activeDecreesMax` and `reactivateDecree`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -241,7 +241,7 @@ function handlePromise(
   const { ballot } = proposing;
   const { decree, accepted: report } = message;
   if (proposing.phase === 'accepting' && bugs.has('recomputes-value')) recomputeProposal(proposing, message);
-  // No promise is needed: the quorum is complete, or the ballot is over.
+  // No further promise is needed: the quorum is complete, or the proposer has given up the ballot.
   if (proposing.phase !== 'preparing' || ballot === null) return [];
   const isOfOurs = compareBallots(message.ballot, ballot) === 0 || bugs.has('counts-late-promises');
   if (!isOfOurs) return []; // The promise belongs to an earlier ballot of this proposer.

@@ -2,8 +2,8 @@
  * The ring election of Chang and Roberts (1979), extended to tolerate crashes. Nodes acknowledge each token, resend it,
  * and skip a neighbour that stays silent. An election without a winner is repeated with a higher number.
  *
- * The winner only announces the roles; the cluster layout has fixed them already. No rule of Paxos depends on the
- * election.
+ * The winner only announces which nodes are proposers, acceptors and learners; the cluster layout has fixed these roles
+ * already. No rule of Paxos depends on the election.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';
@@ -45,7 +45,7 @@ export function createRing(self: NodeId, nodes: readonly NodeId[]): RingElection
   };
 }
 
-/** Starts an election with a new number. This node becomes a candidate ('red') and sends its own token. */
+/** Starts an election with a new number. This node becomes a candidate (state 'red') and sends its own token. */
 export function startElection(ring: RingElection): Effect[] {
   joinElection(ring, ring.election + 1);
   return [...sendOwnToken(ring), setSilenceTimer(ring)];
@@ -71,7 +71,7 @@ export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'e
   return timer.heard === ring.electionMessageCount ? startElection(ring) : [setSilenceTimer(ring)];
 }
 
-/** Counts an election message. The winner's role announcements count, too, as a sign that the election goes on. */
+/** Counts an election message as a sign of progress. This includes the winner's messages that announce the roles. */
 export function recordElectionMessage(ring: RingElection): void {
   ring.electionMessageCount++;
 }
@@ -118,8 +118,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node that learns of an election sends its own token around the ring, even if it has seen a higher one. The
-  // highest candidate might be unable to receive messages, so it would never see its token return. Its neighbour then
+  // Every node that learns of an election sends its own token around the ring, even if it has seen a higher one. This
+  // helps if the highest candidate cannot receive messages, and so would never see its token return. Its neighbour then
   // skips it, and a lower candidate's token can complete the circle.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
@@ -246,7 +246,8 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // The winner stops waiting for silent nodes. If they have crashed, they ask for the result (START) when they restart.
+  // The election's winner stops waiting for silent nodes. If they have crashed, they ask for the result (START) when
+  // they restart.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

@@ -4,9 +4,9 @@ import type { TimerWait } from '../timing.js';
 export const singleDecreeTimerWaits = {
   tokenResend: { minMs: 60, maxMs: 90, growthPercent: 150, ceilingMs: 400 },
   /**
-   * How long a node waits for election messages before it restarts the election. The wait is long enough to skip a
-   * crashed neighbour and to announce the roles. It grows with each election, in case tokens need more time to circle
-   * the ring.
+   * How long a node waits for election messages before it restarts the ring election. The wait is long enough for the
+   * ring to skip a crashed neighbour and for the winner to announce the roles. It grows with each election, in case
+   * tokens need more time to circle the ring.
    */
   electionSilence: { minMs: 900, maxMs: 1300, growthPercent: 150, ceilingMs: 60_000 },
   announceResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 800 },
@@ -25,8 +25,8 @@ export const singleDecreeTimerWaits = {
 /** Number of times that a token is sent to one neighbour before this neighbour is skipped. */
 export const tokenSendsMax = 4;
 /**
- * Number of times that a role message is sent to one node. After that, START is sent even without the node's
- * acknowledgement.
+ * Maximum number of times that the election's winner sends a node its role. After that, the winner ends the election
+ * with START, even without the node's acknowledgement.
  */
 export const roleMessageSendsMax = 3;
 /** Number of times that the election result (START) is sent to one node. After that, the node has to ask for it. */

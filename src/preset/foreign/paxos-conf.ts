@@ -3,8 +3,8 @@
  * lines are optional: `timeout SECONDS` is the longest pause of a client between values, and `interface ADDRESS` names
  * a network interface.
  *
- * Editions of the course spell a role differently: Clients, CLIENTS, client and clients=239.0.0.1:5000 are all
- * accepted.
+ * The format comes from a university course, and the spelling of roles varies between its editions: Clients, CLIENTS,
+ * client and clients=239.0.0.1:5000 are all accepted.
  */
 import { type MulticastGroup, type GroupName, groupNames } from '../../paxos/groups.js';
 import { didYouMean } from '../../views/nearest.js';

@@ -1,6 +1,4 @@
-/**
- * Converts run.sh, hosts.txt, config.txt and paxos.conf to the data of a preset. The ports in the files stay the same.
- */
+/** Converts run.sh, hosts.txt, config.txt and paxos.conf to the data of a preset. The preset keeps their ports. */
 import type { GroupName } from '../../paxos/groups.js';
 import { parseReplicasConfig } from './config-file.js';
 import { type HostsFile, type HostsLine, parseHostsFile } from './hosts-file.js';

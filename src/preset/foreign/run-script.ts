@@ -36,7 +36,7 @@ export function readRunScript(text: string): RunScriptResult {
   return mistakes.length > 0 ? { ok: false, mistakes } : { ok: true, script: { hostsLines, processLaunches } };
 }
 
-/** Checks that the script starts each process in its hosts.txt, and in the listed role. */
+/** Checks that the script starts every process that hosts.txt lists, each in the right role (client or node). */
 export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { processes }: HostsFile): readonly Mistake[] {
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
     const process = processes[id];

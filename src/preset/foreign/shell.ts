@@ -4,7 +4,7 @@
  */
 import { unreachable } from '../../paxos/effect.js';
 
-/** A part of a word. Variables, sums and the output of other commands are expanded later. */
+/** A part of a word. Variables, arithmetic and the output of other commands are expanded later. */
 type WordPiece =
   | { readonly type: 'text' | 'variable' | 'sum' | 'output'; readonly text: string }
   /** A variable with a default: `${name:-fallback}`. */

@@ -30,7 +30,10 @@ export type Lifeline = {
   readonly isShared: boolean;
 };
 
-/** A point on a lifeline. Moments are sorted by time and by cause. No node has two moments at the same time. */
+/**
+ * A point on a lifeline. Moments are sorted by time, and a cause comes before its effect. No node has two moments at
+ * the same time.
+ */
 export type Moment = {
   readonly node: NodeId;
   readonly atMs: number;
@@ -236,7 +239,7 @@ function withoutEmptyMoments(
 }
 
 // Sorts the steps in causal order, so that no arrow points upward. Timestamps are not enough, since the clocks of two
-// processes differ slightly. A message may then seem to arrive before it was sent.
+// processes differ slightly, which can make a message seem to arrive before it was sent.
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 

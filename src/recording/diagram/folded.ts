@@ -45,8 +45,8 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
 }
 
 /**
- * Merges points (moments) that are close together on a lifeline that several nodes share. `newIndexes` maps the old
- * index of each moment to its new one.
+ * Merges nearby moments on a lifeline that several nodes share. `newIndexes` maps the old index of each moment to its
+ * new one.
  */
 function mergeMoments(
   { moments, arrows }: Diagram,

@@ -10,7 +10,10 @@ import { messageKeyText, sentCopiesOf } from '../../views/step.js';
 import type { Arrow } from './diagram.js';
 import { type Mark, markOfProcess, marksOfStep } from './marks.js';
 
-/** A row has one message's arrows, one per receiver, and below them boxes with their effects. Or it has only a note. */
+/**
+ * A row shows either a message or just a note. A message has one arrow per receiver. Boxes below the arrows show the
+ * effects of the message.
+ */
 export type SlideRow = {
   readonly arrows: SlideArrow[];
   readonly boxes: { readonly node: NodeId; readonly marks: readonly Mark[] }[];

@@ -1,6 +1,4 @@
-/**
- * Draws a space-time diagram as SVG. Time runs downward, and each node has a lifeline. The file needs no other file.
- */
+/** Draws a space-time diagram as SVG. Time runs downward, and each node has a lifeline. The SVG is self-contained. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import type { Arrow, Diagram, Lifeline } from './diagram.js';
 import type { Mark, MarkType } from './marks.js';

@@ -17,7 +17,7 @@ export class PersistedConfigurations {
   /** The disk of each node's latest process. */
   readonly #disks = new Map<NodeId, string>();
   readonly #running = new Set<NodeId>();
-  /** The configurations that were persisted as active, by disk. */
+  /** The configurations that were persisted as active, keyed by disk id. */
   readonly #activeConfigurations = new Map<string, MemberConfiguration[]>();
 
   /** Number of times that a proposer became leader. */

@@ -28,7 +28,7 @@ export function mixHashLaneB(hash: number, value: number): number {
   return mixed ^ (mixed >>> 13);
 }
 
-/** Finishes a lane of the hash, so that each input bit changes half of the output bits on average. */
+/** Finishes one 32-bit part of the hash, so that each input bit changes half of the output bits on average. */
 export function finishHash(hash: number): number {
   let mixed = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x846ca68b);

@@ -1,6 +1,6 @@
 /**
- * The states of single nodes, and the reaction of the core to each input. For each pair of state and input, the core
- * computes the step only once. After that, the exploration works with the numbers of the states.
+ * The states of single nodes, and the protocol's reaction to each input. The step for each pair of state and input is
+ * computed once and cached. After that, the exploration works only with state ids.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { ballotFormatterOf, type ClusterLayout, consensusNodes } from '../../paxos/configuration.js';
@@ -39,9 +39,12 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. Two disks have the same `key` if a restart from either gives the same node state, and the checker
- * finds the same durable ballots on both. Appending the same records to both keeps their keys equal, since a node
- * restores its records one by one. If the bounds allow no crash, the key is empty.
+ * The disk of a node. Two disks have the same `key` if both of these hold:
+ * - A restart from either disk gives the same node state.
+ * - The checker finds the same durable ballots on both disks.
+ *
+ * Equal keys stay equal when the same records are appended, since a node restores its records one by one. In a search
+ * without crashes, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -64,7 +67,7 @@ export type NodeOutcome = {
 
 export type NodeStates = {
   readonly stateTable: InternTable<NodeState>;
-  /** The number of the history that belongs to each state. */
+  /** The history id for each state id. */
   readonly historyIds: number[];
   readonly historyTable: InternTable<NodeHistory>;
   initialStateOf(seat: NodeId): number;
@@ -77,8 +80,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Returns a hash of where the acceptor appears in this node's state, for example in the set of acceptors that have
-   * promised. Symmetry reduction sorts the acceptors by this hash.
+   * Hashes the places in this node's state that mention the acceptor, such as the set of acceptors that have promised.
+   * Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */

@@ -76,7 +76,7 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
   if (value instanceof Set) return `{${Array.from(value, String).sort().join(',')}}`;
   if (Array.isArray(value)) return `[${value.map((each) => canonicalKeyOf(each, leftOut)).join(',')}]`;
   let fields = '';
-  // `Object.keys` would make this function twice as slow, and it runs for every step.
+  // This function runs for every step, and `Object.keys` would make it twice as slow.
   for (const name in value) {
     const each: unknown = value[name as keyof typeof value];
     if (typeof each === 'function' || leftOut.has(name)) continue;

@@ -1,6 +1,6 @@
 /**
- * Breadth-first search over shards. A depth is finished when no shard has unexpanded states of this depth, and no batch
- * of states is in transit. The caller runs the shards in this process or on threads.
+ * Breadth-first search with the states divided among shards. A depth is finished when every shard has expanded its
+ * states at that depth, and no batch of states is in transit. The caller runs the shards in this process or on threads.
  */
 import type { Finding } from './single/properties.js';
 import { createVectorList, drainVectors, pushNumber, pushVector, type VectorList } from './intern.js';
@@ -11,7 +11,7 @@ export type SendShardTask = (task: ShardTask) => Promise<ShardResult> | ShardRes
 export type SearchProgress = {
   readonly states: number;
   readonly transitions: number;
-  /** Steps from the initial state to the states that are being expanded. */
+  /** Number of steps from the initial state to the states that are being expanded. */
   readonly depth: number;
   /** Known states that are not expanded yet. */
   readonly frontier: number;
@@ -125,8 +125,8 @@ async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint):
   }
 }
 
-// The states are divided into shards by their fingerprints, and each thread owns one shard. A shard expands some states
-// of the current depth at a time, and returns the successors that belong to other shards.
+// The states are divided into shards by their fingerprints, and each thread owns one shard. A shard expands the states
+// of the current depth in batches, and returns the successors that belong to other shards.
 
 export type Fingerprint = readonly [number, number];
 
@@ -271,8 +271,8 @@ function addInitialState(
 const isLowerFingerprint = (a: Fingerprint, b: Fingerprint): boolean => (a[0] === b[0] ? a[1] < b[1] : a[0] < b[0]);
 
 /**
- * Remembers states that were sent recently, so that they are not sent again. The table has a fixed size, so a new
- * fingerprint replaces an older one at the same place.
+ * Remembers states that were sent recently, so that they are not sent again. Their fingerprints go into a table of
+ * fixed size, where a new one overwrites an older one in the same bucket.
  */
 function createRecentlySentFilter() {
   const slots = 1 << 16;
@@ -296,7 +296,7 @@ type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
-/** In a batch, this many numbers follow each state: its own fingerprint and the fingerprint of its parent. */
+/** In a batch, each state is followed by two fingerprints of two numbers each: its own and its parent's. */
 export const numbersPerFingerprintPair = 4;
 
 export type StateSpace = {

@@ -2,11 +2,11 @@
  * Symmetry reduction: states that differ only in the order of the acceptors count as one state. To compare states, the
  * acceptors of each state are sorted, and the rest of the state is updated with their new ids.
  *
- * Acceptors are sorted by two things. If both are equal for two acceptors, their order makes no difference:
+ * An acceptor's sort key has two parts:
  * - the acceptor's own state, with the messages to and from it (its "column")
  * - where it appears in the sets that proposers and learners keep, such as the set of acceptors that have promised
  *
- * This file also computes the fingerprint of a state.
+ * Acceptors with equal keys are interchangeable. This file also computes the fingerprint of a state.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AcceptorSteps } from './single/node-steps.js';

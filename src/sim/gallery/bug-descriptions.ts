@@ -1,4 +1,4 @@
-/** Describes each bug: what is wrong, which property shows it first, and which real system or paper had it. */
+/** Describes each bug: what is wrong, which property it violates first, and which real system or paper had it. */
 import type { PropertyName } from '../../checker/verdict.js';
 import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../paxos/bugs.js';
 

@@ -19,7 +19,7 @@ export type SingleDecreeBugSetup = {
   readonly clients: number;
   /** Whether the first acceptor is also a proposer, a learner and a client. */
   readonly hasMultiRoleNode?: true;
-  /** Whether clients submit nothing by themselves, so that only learners wait for a decision. */
+  /** Whether clients stay idle unless told to submit, so that only learners wait for a decision. */
   readonly hasIdleClients?: true;
   readonly profile: SingleDecreeFaultProfile;
 };
@@ -248,7 +248,7 @@ const lostReplies: LogFaultProfile = {
   duplicateRatios: [0.5],
 };
 
-/** The same leaders return again and again, while votes for their earlier ballots are still in flight. */
+/** The same replicas become leader again and again, while votes for their earlier ballots are still in flight. */
 const delayedVotes: LogFaultProfile = {
   ...changingLeaders,
   faults: ['restart'],

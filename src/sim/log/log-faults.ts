@@ -83,7 +83,7 @@ export function injectLogFault(logFaultContext: LogFaultContext): void {
   }
 }
 
-/** Makes a running client request one more operation from its workload, or a burst of writes with large values. */
+/** Tells a running client to send one more operation from its workload, or a burst of writes with large values. */
 export function proposeOperation(logFaultContext: LogFaultContext): void {
   const client = drawClient(logFaultContext);
   if (client === null || logFaultContext.operations.length === 0) return;
@@ -231,20 +231,20 @@ type LogFaultName =
 
 export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
-  /** The nodes that the faults hit. 'anyone' means any node, the leader more often. */
+  /** The nodes that the faults hit. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
   /** Each schedule picks its log settings at random from these lists, but never exceeds the preset's own setting. */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
-  /** One in `runsPerLargeValues` schedules has values so large that promises and snapshots need several messages. */
+  /** With a value of n, 1 in n schedules has values so large that promises and snapshots need several messages. */
   readonly runsPerLargeValues: number;
   /**
    * One in `runsPerHighLoad` schedules simulates high load: a node handles all messages that arrived during a disk
    * write as one batch, and combines its replies. 0 means never.
    */
   readonly runsPerHighLoad: number;
-  /** One in `runsPerPermanentFault` schedules has permanent faults after the cluster has healed. 0 means never. */
+  /** With a value of n, 1 in n schedules adds permanent faults once the temporary ones have ended. 0 means never. */
   readonly runsPerPermanentFault: number;
   /** One schedule in this many ends with just enough nodes running to form the quorums. 0 means never. */
   readonly runsPerMinimalQuorum: number;

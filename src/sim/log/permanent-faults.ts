@@ -117,8 +117,8 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 };
 
 /**
- * Keeps the leader and as many members as phase 2 needs, which are too few for an election. Then the leader is isolated
- * for a while, and must continue as soon as it is reachable again.
+ * Cuts off all replicas except the leader and a phase-2 quorum. The remaining members can decide slots, but are too few
+ * to elect a leader. The leader is then isolated for a while, and must resume deciding slots once it is reachable.
  */
 const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -144,7 +144,7 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   return new Set([...healthyNodes].filter((node) => !gone.includes(node)));
 };
 
-/** Keeps one member whose links to all others work. Some links between the others are cut in one direction. */
+/** Cuts some links between members in one direction. One member keeps working links to all the others. */
 const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
   const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
@@ -181,8 +181,9 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * Cuts a client off from the replicas' replies. For a while, all messages from replicas to the client are dropped. Then
- * the link from the leader heals, but the other links stay cut. So any reply that another replica forwards is lost.
+ * For a while, drops all messages from the replicas to one client. Then only the link from the leader heals. By then
+ * the client may have turned to another replica, which forwards its requests to the leader. Results that come back
+ * through that replica are still lost.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;
@@ -201,7 +202,7 @@ const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, rand
   return healthyNodes;
 };
 
-/** Slows down every link. Then the leader stops for good, if it can be spared. */
+/** Slows down every link. Then the leader stops for good, if the others can form quorums without it. */
 const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress } = logFaultContext;
   const delay = random.between(20, 400);
@@ -241,8 +242,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
 }
 
-// The final phase of a schedule stops as many members for good as the quorums can spare. The cluster must still answer
-// new requests, including the request to remove the stopped members.
+// The final phase of a schedule permanently stops as many members as the quorums can spare. The cluster must still
+// answer new requests, including the request to remove the stopped members.
 
 /**
  * Chooses at random the nodes that survive the final phase. Returns null if the cluster needs every node. Also returns

@@ -1,6 +1,6 @@
 /**
- * Tells which replicas of a simulated log may vote, and how many more the log can afford to lose. Schedules never take
- * away a quorum for good.
+ * Tells which replicas of a simulated log may vote, and how many more voters the log can afford to lose. Random faults
+ * never take away a quorum for good.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';

@@ -37,7 +37,7 @@ import { isAlive, type NodeView } from '../../views/node-view.js';
 
 type PlaygroundOptions = {
   readonly title: string;
-  /** The commands to step through. The first one creates a cluster, and every command works. */
+  /** The commands to step through. The first one creates a cluster, and none of them fails. */
   readonly script: ScenarioScript;
   readonly createMachine: (options: MachineOptions) => Machine;
 };
@@ -259,7 +259,7 @@ function clusterOf({ cluster }: ScenarioState): ScenarioCluster {
   return cluster;
 }
 
-/** Explains a command that changes messages without a step of any node. */
+/** Explains a command that changes messages but makes no node take a step. */
 function explainMessageCommand(
   command: string,
   before: readonly Datagram[],
@@ -327,8 +327,8 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}, ${why}` };
 }
 
-// Lists the choices of the user in the playground: the scenario command for each message in flight and each timer, and
-// the state of each node.
+// Lists what the playground shows: the state of each node, and the scenario command for each message in flight and each
+// timer.
 
 /** Returns the messages in the order of sending. Messages that are held at their receivers come last. */
 function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {

@@ -1,6 +1,6 @@
 /**
- * Parses a scenario into steps for the playground: its commands, each with the comment before it. The answers are left
- * out.
+ * Parses a scenario into steps for the playground: its commands, each with the comment before it. The recorded output
+ * of the commands is left out.
  */
 import type { TraceRecord } from '../../schema/trace.js';
 import { firedTimerText } from '../../views/log-words.js';

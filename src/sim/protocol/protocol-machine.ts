@@ -1,6 +1,6 @@
 /**
  * Runs one node of a user's protocol as a `Machine`. So the protocol gets the simulator's network, disks and faults.
- * The trace of the protocol looks like that of a hosted program, which every view, recording and export understands.
+ * Its trace has the same format as a hosted program's, so every view, recording and export understands it.
  */
 import { type Ballot, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { Effect, Input, PersistRecord } from '../../paxos/effect.js';
@@ -13,9 +13,7 @@ export type UserProtocol = {
   readonly nodes: number;
   /** Creates a node; called at each start. `disk` is the value that the node saved last, or undefined. */
   create(id: number, nodes: readonly number[], disk: unknown): UserNode;
-  /**
-   * Functions that are called after every step with the running nodes. Each returns false if its invariant is violated.
-   */
+  /** Functions that check the running nodes after every step. Each returns false if its invariant is violated. */
   readonly invariants?: { readonly [sentence: string]: (nodes: readonly UserNode[]) => boolean };
 };
 

@@ -108,7 +108,7 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
 
 const describeValue = (value: string): string => (value === '' ? 'an empty line' : shortOperation(value));
 
-/** Whether the latest active configuration lists this acceptor with a disk other than `disk`. */
+/** Whether the latest active configuration lists this acceptor under a disk id other than `disk`. */
 export function isMemberReplaced(trace: readonly TraceRecord[], node: NodeId, disk: string): boolean {
   let latest: MemberConfiguration | null = null;
   for (const record of trace) {

@@ -35,7 +35,7 @@ type ParseResult<Value> = { readonly ok: true; readonly value: Value } | ParseEr
 
 export type ParsedCluster = {
   readonly preset: Preset;
-  /** Whether the replicas count as started by hand, each in its own terminal (see `WorldOptions`). */
+  /** Whether to simulate replicas that users start by hand, each in its own terminal (see `WorldOptions`). */
   readonly isStandalone: boolean;
 };
 
@@ -45,7 +45,7 @@ export type ParsedCluster = {
  * - "friends=Amy,Ben,Cal": nodes with these names, each in all four roles. With "acceptors=2", only the first two are
  *   acceptors.
  * - "storage=memory": nodes without disks.
- * - "crash=a2:before-send:promise:1": a planned crash, with node, point, type and number of the message.
+ * - "crash=a2:before-send:promise:1": a planned crash, written as node:point:message type:message number.
  * - "quirk=forgets-promise": a bug of every node. It may be repeated.
  * - "late=a3,l5": nodes that stay down until a command starts them.
  * - "quorum=1": the size of a quorum, instead of a majority.
@@ -181,8 +181,8 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
 const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
 /**
- * Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. So a node with both roles
- * sends its values to itself.
+ * Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. So a node that is both
+ * client and proposer sends its values to itself.
  */
 export function clusterPreset(
   configuration: ClusterLayout,

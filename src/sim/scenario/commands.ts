@@ -98,7 +98,8 @@ const commandRefusalsFor = ({ preset }: ScenarioCluster): CommandRefusals =>
 
 /**
  * All commands except `cluster`, which `parseCluster` handles. docs/scenarios.md has an example of each.
- * - A node is named by its label, and a timer by its node and the start of its description: "r0 heartbeat".
+ * - A node is named by its label. A timer is named as in "r0 heartbeat": the node, then the start of the timer's
+ *   description.
  * - A message in flight is named as in "p0->a2 prepare". Append "[2]" for the second match.
  * - "all", a message type, "from=" and "to=" select several messages.
  * - `quietly` before a command prints only the main events: new leaders, proposals, decisions, applied values and
@@ -388,7 +389,8 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // The restarted node asks for the START message. The output omits this, since the scenario skips the election.
+    // The restarted node asks for the election's result (START). The output omits this, since the scenario skips the
+    // election.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );

@@ -1,6 +1,6 @@
 /**
- * Scenario commands for faults. Their syntax is that of the dashboard's `:` commands. Their answers have the same texts
- * as in released versions, so that older scenarios still work.
+ * Scenario commands for faults. Their syntax is that of the dashboard's `:` commands. Their output is worded as in
+ * released versions, so that older scenarios still work.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';

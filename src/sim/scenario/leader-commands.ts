@@ -20,7 +20,7 @@ import type { Timer } from '../../paxos/effect.js';
 
 /**
  * Commands that run an election, completely or up to a certain point.
- * - `found p1 with a1,a2` (as in "to found") only bootstraps a broadcast: p1 makes a1 and a2 its voting acceptors.
+ * - `found p1 with a1,a2` only bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
  * - `campaign r2 with r1`: r1 times out on its leader, so that it will support r2. Then r2 wins a pre-vote and sends
  *   its prepares, which stay in flight.
  * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.

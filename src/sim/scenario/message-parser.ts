@@ -1,4 +1,4 @@
-/** Parses the text of a message, for messages that a command forges. */
+/** Parses the text of a message. Scenario commands use it to forge a message that no node has sent. */
 import {
   type Ballot,
   type Decree,
@@ -87,7 +87,7 @@ function parseBallot(text: string): Ballot {
   return { round: Number(round), node: nodeId(Number(node)) };
 }
 
-// Messages of a log. A message that contains a client's command cannot be forged.
+// Messages of a replicated log. Those that contain a client's command cannot be parsed, and so cannot be forged.
 
 export const logMessageSyntaxes = [
   'prepare BALLOT from slot N',

@@ -23,14 +23,14 @@ export type Question = {
   readonly answer: string;
   /** Extra search keywords for the question. */
   readonly words: string;
-  /** The rules of Paxos that the answer relies on. Playing the question demonstrates the first one. */
+  /** The rules of Paxos that the answer relies on. The question's demo shows the first one. */
   readonly rules: readonly QuestionRule[];
 };
 
 export type QuestionRule = {
   /** The bug that switches off this rule of Paxos. */
   readonly bug: BugName;
-  /** The shipped scenario to play. Null means the scenario that the gallery has for this broken version. */
+  /** The shipped scenario to play. Null means the example scenario of this broken version. */
   readonly scenario: string | null;
 };
 
@@ -219,7 +219,7 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
     judged = eventCount;
     return judge.verdict().violations.some(({ property }) => property === worst?.property);
   });
-  // Shortens the violation's text for students. Drops everything after a semicolon, which is only a guess at the cause.
+  // Shortens the violation's text for students. The part after a semicolon only guesses at the cause, so it is dropped.
   const text = worst?.text.replace(/;.*$/, '') ?? breaks;
   return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule, the run fails: ${text}.` };
 }

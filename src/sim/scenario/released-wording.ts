@@ -1,7 +1,8 @@
 /**
- * Compares the answers in a scenario file with the current answers. The file may come from an earlier version, which
- * used other words. So some sentences count as equal if they name the same property, nodes, ballots and numbers. This
- * applies to verdicts, to answers of the `obstacle` command, and to a node's reasons for refusing a message.
+ * Compares the answers (the output of commands) recorded in a scenario file with the current ones. The file may come
+ * from an earlier version, which used other words. So some sentences count as equal if they name the same property,
+ * nodes, ballots and numbers. This applies to verdicts, to answers of the `obstacle` command, and to a node's reasons
+ * for refusing a message.
  */
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -116,7 +117,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' are up, but the cluster cannot form', ' are running, but the cluster cannot form'],
 ];
 
-/** Returns the same text for two lines that mean the same. `command` is the command that they answer. */
+/** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
   const named = withNodeNumbers(withCurrentNames(withCurrentConfigurationWords(line), protocol), nodesByName);
   const text = replacedTexts
@@ -130,15 +131,15 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
 }
 
-/** The beginnings of the verdicts that put the value of a slot in quotes. Earlier versions wrote it without quotes. */
+/** Matches the verdicts that quote the value of a slot. Earlier versions wrote the value without quotes. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|not everything)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|not everything)/,
 };
 
 /**
- * Writes the values in a verdict as earlier versions did, so that `factsOf` finds the same facts in both. For example,
- * `"put a 1" for slot 3 in ballot 2.r0` was `2.r0 = put a 1 in slot 3`.
+ * Rewrites the values in a verdict in the style of earlier versions, which wrote `2.r0 = put a 1 in slot 3` for today's
+ * `"put a 1" for slot 3 in ballot 2.r0`. `factsOf` then finds the same facts in the old and the new wording.
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence

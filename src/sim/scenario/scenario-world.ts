@@ -1,4 +1,4 @@
-/** The state of a scenario: a simulated cluster that moves only on command, and the results of commands. */
+/** The state of a scenario: a simulated cluster that moves only on command. Also defines the results of commands. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import {
@@ -43,7 +43,7 @@ export type ScenarioCluster = {
   readonly world: ManualWorld;
   readonly label: NodeLabel;
   readonly ballotText: BallotFormatter;
-  /** Makes the values in a line of output readable. A broadcast stores its values as bytes. */
+  /** Makes the values in a line of output readable. In an atomic broadcast, values are stored as bytes. */
   readonly decodeValues: (line: string) => string;
   /** Processes by name: p1, and p1' for the second process of a node. */
   readonly nodesByName: Map<string, NodeId>;
@@ -141,8 +141,8 @@ function startSingleDecreeCluster(
 }
 
 /**
- * Starts the cluster of a log. The members know each other, unless one of them starts later. Joining nodes have just
- * asked for admission.
+ * Starts the cluster of a log. Afterwards the members know each other, unless one of them starts later. Joining nodes
+ * have just asked for admission.
  */
 function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
   const late = nodesStartedLater(cluster.preset);

@@ -17,7 +17,7 @@ type SelectionContext = {
   readonly protocol: PaxosProtocol;
   readonly nodesByName: ReadonlyMap<string, NodeId>;
   readonly ballotText: BallotFormatter;
-  /** Turns the bytes of values in a message's description into text, so that it can be compared with a command. */
+  /** Decodes the values in a message's description from bytes to text, for comparison with a command. */
   readonly decodeValues: (line: string) => string;
 };
 
@@ -85,7 +85,7 @@ export function parseNth(words: readonly string[]): { readonly nth: number; read
 }
 
 /**
- * Replaces node names in ballots by numbers: 1.p0 becomes 1.0. Version 0.1.0 wrote ballots in this way, and its
+ * Replaces node names in ballots by numbers: 1.p0 becomes 1.0. Version 0.1.0 wrote ballots with numbers, and its
  * scenarios must still work.
  */
 export const withNodeNumbers = (words: string, nodes: ReadonlyMap<string, NodeId>): string =>
@@ -99,7 +99,7 @@ const namedBallotPattern = /(?<![\w.])(\d+)\.(\p{L}[\p{L}\p{M}\d_-]*)(?:#(\d+))?
 /** Replaces an older name of a timer by the current one: "suspicion" becomes "election-timeout". */
 export const withCurrentTimerName = (words: string): string => words.replace(/^[a-z-]+/, currentTimerType);
 
-/** Replaces the older names of messages and timers in an answer. */
+/** Replaces the older names of messages and timers in a line of a command's output. */
 export const withCurrentNames = (line: string, protocol: PaxosProtocol): string =>
   line.replace(
     /((?:-> |, )[^\s,]+ |^\S+ (?=[a-z-]+$)|receives |wakes for |handles timer |sets |held from now on: )([a-z][a-z\d-]*)/g,

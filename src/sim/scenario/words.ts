@@ -1,4 +1,4 @@
-/** Describes records in the words of a scenario: the effects of each step, with one line for each. */
+/** Describes records as a scenario's output, with one line for each effect of a step. */
 import { type BallotFormatter, type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import {
   type Effect,

@@ -146,7 +146,7 @@ class ScriptSearch {
     if (plain !== null) this.bestScript = plain;
   }
 
-  /** Moves each delivery next to the previous one of the same type and ballot, if the script still fails. */
+  /** Moves each delivery next to the previous one of the same type and ballot, if the script then still fails. */
   #arrange(): void {
     for (let place = 1; place < this.bestScript.script.commands.length; place++) {
       const { commands } = this.bestScript.script;
@@ -200,7 +200,7 @@ function replicasAskedBy(commands: readonly ManualCommand[], client: NodeId): Re
   return new Set(heard.reverse());
 }
 
-/** Returns the ballots in the order of their first command, without duplicates. */
+/** Returns the distinct ballots, in the order in which they first appear in the commands. */
 function ballotsIn(commands: readonly ManualCommand[]): readonly Ballot[] {
   const ballots: Ballot[] = [];
   for (const { action, openedBallot } of commands) {

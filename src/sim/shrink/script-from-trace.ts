@@ -26,9 +26,9 @@ import { messageKeyText } from '../../views/step.js';
 
 /** The part of a trace that is converted. */
 export type TraceSelection = {
-  /** Convert only this decree, which becomes the first one. Null converts all decrees. */
+  /** Convert only this decree, which becomes the script's first decree. Null converts all decrees. */
   readonly decree: Decree | null;
-  /** Whether to keep steps that belong to no decree: the election, or messages of a log about several slots. */
+  /** Whether to keep steps that belong to no decree: the election, or messages that cover several slots. */
   readonly includesElection: boolean;
 };
 
@@ -104,7 +104,7 @@ class TraceReader {
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
     // A client of a broadcast collects values until a timer fires, and then submits them together. The command `submit`
-    // does both, so this timer needs no command.
+    // collects and submits in one go, so this timer needs no command.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -159,8 +159,8 @@ class TraceReader {
   }
 
   /**
-   * Adds commands after which the disk has the same content as in the trace. After a crash, the disk may contain more
-   * records than the node had reported, or fewer.
+   * Adds commands that make the disk's content match the trace. After a crash, the disk may contain more records than
+   * the node had reported, or fewer.
    */
   #recover(node: NodeId, recovered: readonly PersistRecord[]): void {
     const written = this.#written.get(node) ?? [];
@@ -260,8 +260,8 @@ type ClientRequest = {
  * Guesses which commands made the node write `record`, and returns all candidates. `requests` contains the client
  * requests to all proposers. A wrong guess does no harm:
  * - If a command is impossible, the replay skips it.
- * - If it changes the node's memory, the crash right after these commands erases the change.
- * - If a later command needs the same message, it is still in flight, since only a copy is delivered.
+ * - If a command changes the node's memory, the crash right after these commands erases the change.
+ * - If a later command needs the same message, that message is still in flight, since only a copy is delivered.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -295,8 +295,8 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns the commands that may have made a replica write a promise or a vote. Other records need no command: the
- * replica reports them, or learns them again.
+ * Returns the commands that may have made a replica write a promise or a vote. Other records need no command. They
+ * hold things that the replica also reports, or that it can learn again after the restart, such as decisions.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

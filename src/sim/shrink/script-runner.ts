@@ -316,7 +316,7 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** Nodes that are changed by a command that led to the violation. All their earlier commands are kept, too. */
+  /** The nodes changed by commands that led to the violation. Earlier commands on these nodes are kept, too. */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;
@@ -331,7 +331,7 @@ export function causalPast(
   return commands.filter((_, place) => needed.has(place));
 }
 
-/** Returns the node whose state the action changes, or null if it changes the state of no single node. */
+/** Returns the node whose state the action changes, or null unless there is exactly one. */
 function changedNode(action: ManualAction): NodeId | null {
   switch (action.type) {
     case 'propose':

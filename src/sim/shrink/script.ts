@@ -33,17 +33,17 @@ type BroadcastClusterSpec = {
 };
 
 export type ShrinkScript = {
-  /** Number of nodes by role. A log uses only the number of clients. */
+  /** Number of nodes by role. For a replicated log, only the number of clients is used. */
   readonly counts: RoleCounts;
   /** The replicated log; null for single decrees. */
   readonly log: LogClusterSpec | null;
   /** The atomic broadcast; absent for other protocols. */
   readonly broadcast?: BroadcastClusterSpec;
-  /** Bugs of all nodes. */
+  /** The bugs that every node has. */
   readonly quirks: readonly BugName[];
   /**
-   * Whether the script begins with the election. If false, it begins later: every node has received the START message
-   * or, in a log, every replica knows the initial members.
+   * Whether the script begins with the election. If false, the script begins later: every node has received the
+   * election's result (START) or, in a replicated log, every replica knows the initial members.
    */
   readonly hasElection: boolean;
   readonly commands: readonly ManualCommand[];
@@ -109,7 +109,7 @@ export function countNodes({ counts, log }: Pick<ShrinkScript, 'counts' | 'log'>
   return replicas + joiners + counts.proposers + counts.acceptors + counts.learners + counts.clients;
 }
 
-/** Returns the node ids by role, for scripts without a log. */
+/** Returns the node ids by role, for all protocols except the replicated log. */
 export function nodeIdsByRole({ counts, broadcast }: Pick<ShrinkScript, 'counts' | 'broadcast'>): {
   readonly [role in keyof RoleCounts]: readonly NodeId[];
 } {

@@ -4,9 +4,9 @@
  * Delta debugging: given the commands of a failing run, yields copies of the list, each without one piece. The first
  * pieces are halves of the list, and the last pieces are single commands.
  *
- * The caller replays each copy. If it still fails, the caller passes back the commands that are left, and the search
- * continues with them. Otherwise the caller passes null. Later commands are removed first, since fewer other commands
- * depend on them. The replay also drops commands that depend on a removed one.
+ * The caller replays each copy. If the replay still fails, the caller passes back the commands that are left, and the
+ * search continues with them. Otherwise the caller passes null. Later commands are removed first, since fewer other
+ * commands depend on them. The replay also drops commands that depend on a removed one.
  */
 export function* shorterLists<Item>(
   items: readonly Item[],

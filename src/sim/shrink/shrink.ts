@@ -33,7 +33,7 @@ export type ShrunkSeed = {
   readonly script: ShrinkScript;
   readonly violation: Violation;
   readonly keptPart: KeptTracePart;
-  /** Whether no command can be removed. False if the search stopped at its budget. */
+  /** Whether every remaining command is needed. False if the search ran out of budget. */
   readonly isMinimal: boolean;
 };
 
@@ -173,8 +173,8 @@ function reproduceLogViolation(
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
     // Some values cannot be written in the scenario syntax. A broadcast ignores the content of its values, so they can
-    // be replaced by short names. In a replicated log, values are operations and must not change. So a log's script
-    // that contains such a value is not played.
+    // be replaced by short names. In a replicated log, values are operations and must not change. So a log's script is
+    // not played if one of its values cannot be written.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script
@@ -220,7 +220,7 @@ const operationTextPattern = /^\S+(?: (?!(?:to|filled)=)\S+)*$/;
 const allValuesMatch = (commands: readonly ManualCommand[], value: RegExp): boolean =>
   commands.every(({ action }) => action.type !== 'propose' || value.test(action.value));
 
-/** Returns the decrees of the two records that prove the violation, the decree of the later record first. */
+/** Returns the decrees of the two records that prove the violation. The later record's decree comes first. */
 function evidenceDecrees(trace: readonly TraceRecord[], { evidence }: Violation): readonly Decree[] {
   const decrees = new Set<Decree>();
   for (const one of evidence.toReversed()) {

@@ -55,8 +55,8 @@ export function withRemainingNodes(
 }
 
 /**
- * Renames the nodes in a command, including the nodes in its ballots. In a log, a ballot contains the replica's member
- * id instead of its node id. Ballots of a removed proposer get an unused id.
+ * Renames the nodes in a command, including the nodes in its ballots. In a replicated log, a ballot contains the
+ * replica's member id instead of its node id. Ballots of a removed proposer get an unused id.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -120,7 +120,7 @@ function mergeNodes(script: ShrinkScript, stays: NodeId, leaving: readonly NodeI
   });
 }
 
-/** Merges the nodes in `leaving` into the node `stays`: every script command names `stays` in their place. */
+/** Merges nodes: every script command that names a node in `leaving` names the node given as `stays` instead. */
 const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readonly NodeId[]): ShrinkScript => ({
   ...script,
   commands: script.commands.map((command) =>
@@ -172,7 +172,7 @@ type LogNodes = {
   readonly clients: readonly NodeId[];
 };
 
-/** Yields scripts for slightly smaller logs, the most promising first. The caller must test whether they still fail. */
+/** Yields scripts for slightly smaller clusters, the most promising first. The caller tests if they still fail. */
 export function* smallerLogClusters(script: ShrinkScript, log: LogClusterSpec): Iterable<ShrinkScript> {
   const all = logNodesOf(script, log);
   const { members, joiners, clients } = all;

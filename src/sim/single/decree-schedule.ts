@@ -1,6 +1,6 @@
 /**
- * A random schedule of single decrees. Each round has two phases: random faults, then a healed cluster with at least a
- * majority, in which the open decree must be decided.
+ * A random schedule of single decrees. Each round has two phases: random faults, then a phase in which at least a
+ * majority is healthy and must decide the open decree.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -37,7 +37,7 @@ export type SingleDecreeScheduleOptions = WorldOptions & {
   readonly profile?: SingleDecreeFaultProfile;
   /** Minimum number of events. Further rounds and decrees follow until it is reached. */
   readonly eventsMin?: number;
-  /** One schedule in this many ends with just enough nodes running to decide. */
+  /** With a value of n, 1 in n schedules ends with just enough nodes running to decide. */
   readonly runsPerMinimalQuorum?: number;
 };
 
@@ -135,7 +135,7 @@ function drawFewestNodes(
 }
 
 /**
- * Gets a value chosen without any node learning it:
+ * Arranges for a value to be chosen without any node learning it:
  * - Sometimes the cluster first idles for a long time, while learners ask for the decision.
  * - The acceptors vote, but their `accepted` messages are lost.
  * - The nodes outside `survivors` are killed, and the survivors may restart.
@@ -243,7 +243,7 @@ function drawCrash(random: Random, preset: Preset): CrashPlan {
 
 /**
  * Chooses at random the nodes that stay healthy. Sometimes some proposers and acceptors are left out, if a decision is
- * still possible. These nodes stay down, or are isolated if they run.
+ * still possible. A node that is left out stays down, or is isolated if it is running.
  */
 function drawHealthyNodes({ world, random, preset, nodes }: SingleDecreeFaultContext): ReadonlySet<NodeId> {
   const healthyNodes = new Set(nodes);

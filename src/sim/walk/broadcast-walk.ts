@@ -1,7 +1,6 @@
 /**
- * Random walk over an atomic broadcast. In one step, for example, a proposer campaigns, a client submits values, or a
- * node restarts. Messages go to multicast groups. The connectivity changes often, separately for each direction of a
- * link.
+ * Random walk over an atomic broadcast. Typical steps: a proposer campaigns, a client submits values, or a node
+ * restarts. Messages go to multicast groups. The connectivity changes often, separately for each direction of a link.
  *
  * A "run" is the life of a cluster since its bootstrap. A new run begins when so many acceptors have lost their disks
  * that the cluster bootstraps again.
@@ -16,7 +15,7 @@ import type { ManualProcess, InFlightMessage } from './manual-cluster.js';
 
 export type BroadcastWalk = {
   readonly walk: RandomWalk;
-  /** All processes of proposers, including second processes of the same node. */
+  /** All proposer processes. A node that runs as two processes appears twice. */
   readonly proposers: readonly ManualProcess[];
   readonly acceptors: readonly ManualProcess[];
   readonly learners: readonly ManualProcess[];
@@ -97,7 +96,8 @@ function runCampaignOf(
 ): string | null {
   const { walk, acceptors } = broadcastWalk;
   if (isSure || !walk.chanceOneIn(4)) {
-    // An acceptor supports a campaign only if it has no leader. So we first fire its status timer until it says so.
+    // An acceptor supports a campaign only if it has no leader. So we first fire its status timer until it reports
+    // having no leader.
     for (const acceptor of acceptors)
       for (let turn = 0; turn < 5; turn++) walk.expireTimer(acceptor, 'acceptor-status', true);
   }
@@ -269,8 +269,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // A few acceptors keep their disks. We pick them among those that have not promised the leader's ballot, so that the
-  // old leader keeps sending prepares after the cluster has bootstrapped again.
+  // A few acceptors keep their disks. We pick acceptors that have not promised the leader's ballot. The old leader
+  // still lacks their promises, so it keeps sending prepares after the cluster has bootstrapped again.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -452,8 +452,8 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * A learner receives messages of the old run only after the cluster has begun a new run. The same proposer leads both
- * runs with the same ballot.
+ * A learner receives messages of the old run only after the cluster has bootstrapped again and so begun a new run. The
+ * same proposer leads both runs with the same ballot.
  */
 const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors, learners } = broadcastWalk;

@@ -3,7 +3,8 @@
  * request for decisions, or a restart. A leader that is cut off does not notice that it was replaced, so several
  * ballots are active at once.
  *
- * The walk also wipes disks, but never a disk on which an answer to a client still depends (see `VoterTracker`).
+ * The walk also wipes disks, but never a disk that is needed to preserve a result that a client has received (see
+ * `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -111,7 +112,7 @@ export const sendHeartbeat: LogWalkStep = ({ walk }, node) => {
 
 const catchUpTypes: readonly MessageType[] = ['catch-up', 'decisions', 'snapshot', 'snapshot-request'];
 
-/** Fires the timer that makes a replica ask for decisions. Half of the time, the exchange ignores cut links. */
+/** Fires the timer that makes a replica ask for decisions. Half of the time, catch-up messages ignore cut links. */
 export const catchUp: LogWalkStep = ({ walk }, node) => {
   for (let turn = walk.random.between(1, 3); turn > 0; turn--) walk.expireTimer(node, 'catch-up');
   const isFar = walk.chanceOneIn(2);
@@ -154,7 +155,7 @@ const restartReplica: LogWalkStep = (logWalk, node) => {
   return `${node.name} restarts${isWiped ? ' with an empty disk' : ''}`;
 };
 
-/** Wipes several disks at the same moment, beginning with this replica's, as far as the quorums can spare them. */
+/** Wipes several disks at once, beginning with this replica's, but no more than the quorums can spare. */
 const loseDisks: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, voterTracker, changesMembership } = logWalk;
   if (!changesMembership) return null;
@@ -204,9 +205,10 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Decides a few more slots while heartbeats are lost, so that replicas in `gone` know decisions that the surviving
- * followers lack. Either a replica in `gone` is the leader, or a survivor leads without their votes and they fetch the
- * decisions afterwards.
+ * Decides a few more slots while heartbeats are lost. The replicas in `gone`, which will soon stop for good, then know
+ * decisions that the surviving followers lack. This happens in one of two ways:
+ * - A replica in `gone` is the leader.
+ * - A survivor leads while the replicas in `gone` are cut off. These replicas fetch the decisions afterwards.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -237,7 +239,7 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Makes a survivor leader with the votes of the replicas in `gone`, which are about to stop for good. The other
+ * The replicas in `gone` are about to stop for good. This function first has them elect one of the survivors. The other
  * survivors are usually cut off during this election, so the leader lacks their promises. Some replicas may restart
  * first.
  */
@@ -361,7 +363,7 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
 
 // Tracks the voters of a log, to tell which disks a test may wipe. A membership change counts as complete once its
 // client has the answer, since the client then relies on the new members. From then on, any node's disk may be wiped,
-// as long as the members that keep theirs still form quorums.
+// as long as the members with intact disks still form quorums.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

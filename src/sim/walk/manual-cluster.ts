@@ -1,6 +1,7 @@
 /**
- * Processes that step only on request, and the messages between them, recorded as a trace. Protocol code, node runners
- * and disks are the same as in other simulations, but there is no clock or network. A node may run as two processes.
+ * A cluster whose processes take a step only on request. A trace records the steps and messages. Protocol code, node
+ * runners and disks are the same as in other simulations, but there is no clock or network. A node may run as two
+ * processes.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, multicastGroupOf, labelOf } from '../../paxos/configuration.js';

@@ -87,7 +87,10 @@ export function updateStatus(status: ProcessStatus, effects: readonly Effect[]):
 const isOwnBallot = ({ ballot }: ProcessStatus, other: Ballot): boolean =>
   ballot !== null && compareBallots(ballot, other) === 0;
 
-/** Counts how often each combination was seen. Combinations are stored as numbers, and get names only in reports. */
+/**
+ * Counts how often each combination of message type, receiver's role and ballot order was seen. Combinations are stored
+ * as numbers, and get names only in reports.
+ */
 export class MessageCombinations {
   readonly #counts = new Uint32Array(messageTypes.length * receiverRoles.length * ballotOrderTexts.length);
 
@@ -138,10 +141,11 @@ function newestBallotOf(message: Message): Ballot | null {
 const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
   before === null || compareBallots(ballot, before) > 0 ? ballot : before;
 
-// The combinations that the walks are expected to reach. At least one seed in fifty reaches each of them. If a
-// combination is still missing after many seeds, either the protocol has changed or the walks have lost coverage.
+// The combinations of message type, receiver's role and ballot order that the walks are expected to reach. At least one
+// seed in fifty reaches each of them. If a combination is still missing after many seeds, either the protocol has
+// changed or the walks have lost coverage.
 
-/** For each message type, its receivers' roles, grouped by how the message's ballot compares with the receiver's. */
+/** Maps a message type and a ballot order (the message's ballot versus the receiver's) to the receivers' roles. */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };

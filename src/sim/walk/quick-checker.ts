@@ -287,8 +287,8 @@ export class QuickChecker {
   #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): FindingInStep | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
-      // A repeated request must get the same result, but only if it was decided in a slot. Reads are not compared:
-      // their result depends on how many slots the replica has applied when it answers.
+      // A repeated request must get the same result, but only if the request was decided in a slot. Reads are not
+      // compared: their result depends on how many slots the replica has applied when it answers.
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return { text: `command ${sequence} has two results, "${before}" and "${result}"`, slot: null };
@@ -297,7 +297,7 @@ export class QuickChecker {
     return null;
   }
 
-  /** Checks a configuration. In a log, this checker stops counting votes at the first membership change. */
+  /** Checks a configuration. In a replicated log, this checker stops counting votes at the first membership change. */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
       if (number > 0) this.#voters = null;

@@ -18,7 +18,7 @@ import {
   type ManualProcess,
 } from './manual-cluster.js';
 
-/** Selects the messages that are delivered in one step. Cut links block messages too, unless overridden here. */
+/** Selects the messages that are delivered in one step. A cut link also blocks messages, unless overridden here. */
 export type DeliveryFilter = {
   /** Message types that are lost, from any sender. */
   readonly lostTypes?: readonly MessageType[];
@@ -55,7 +55,7 @@ export class RandomWalk {
   readonly #clients: ReadonlySet<NodeId>;
   /** Message types that are lost until the connectivity changes. */
   #lostTypes: readonly MessageType[] = [];
-  /** A message that cannot get through is lost, except that one in this many is kept for later delivery. */
+  /** A message that cannot get through is normally lost. With a value of n, 1 in n is kept for later delivery. */
   readonly #delayedOneIn: number;
 
   readonly #continuesAfterFinding: boolean;
@@ -92,7 +92,7 @@ export class RandomWalk {
     return manualProcess.runner === null ? null : (this.#statuses.get(manualProcess) ?? null);
   }
 
-  /** Returns true in one of `count` cases. */
+  /** Returns true with a probability of 1 / `count`. */
   chanceOneIn(count: number): boolean {
     return this.random.between(1, count) === 1;
   }
@@ -138,7 +138,7 @@ export class RandomWalk {
     }
   }
 
-  /** Delivers all messages since the last step and the replies to them, as far as the connectivity allows. */
+  /** Delivers all messages sent since the last step, and the replies to them, where the links allow it. */
   deliverAll(deliveryFilter: DeliveryFilter = {}): void {
     const { inFlightMessages } = this.cluster;
     for (let at = 0; at < inFlightMessages.length && at < deliveriesPerStepMax && !this.isOver; at++) {

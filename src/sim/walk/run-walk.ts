@@ -1,6 +1,6 @@
 /**
- * Runs the random walk of a seed over a log or an atomic broadcast. At the end the cluster heals, and every node must
- * become quiescent.
+ * Runs one seeded random walk, for a replicated log or an atomic broadcast. At the end the cluster heals, and every
+ * node must become quiescent.
  */
 import { selectByPaxosProtocol, labelOf, logSettingsOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
@@ -61,8 +61,8 @@ const logStepsMax = 160;
 const broadcastStepsMax = 80;
 const stepsAfterSituationMax = 20;
 /**
- * Maximum number of random steps after a staged situation (log-situations.ts), before some nodes stop for good. With
- * more steps, the cluster would recover first, and the situation would go untested.
+ * Maximum number of random steps between a scripted situation (log-situations.ts) and the moment when some nodes stop
+ * for good. With more steps, the cluster would recover first, and the situation would go untested.
  */
 const stepsBeforeLossMax = 4;
 
@@ -124,8 +124,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Nodes that are started by hand do not know each other's disks. So a message meant for a node's first incarnation
-  // can reach a later incarnation. To test this, the walk keeps copies of the first messages, and delivers them late.
+  // Nodes that are started by hand do not know each other's disks. So datagrams carry no receiver's disk id, and a
+  // message meant for a node's first incarnation can reach a later one. To test this, the walk keeps copies of the
+  // first messages, and delivers them late.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // A node that runs as two processes starts its second one only after the log exists. If both bootstrapped at the same

@@ -35,9 +35,7 @@ import {
 import { alignLeft, alignRight, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 const diagramRowsMax = 5_000;
-/**
- * Maximum number of events that become rows between two paints. In a flood of events, all further events are skipped.
- */
+/** Maximum number of events that become rows in one repaint. If more have arrived, the excess is skipped. */
 const eventsPerPaintMax = 100;
 const skippedPaintsMax = 6;
 /**
@@ -46,7 +44,7 @@ const skippedPaintsMax = 6;
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/** The diagram skips events that arrive too fast. It adds them after this many consecutive paints at a normal rate. */
+/** The diagram skips events in a flood. It adds them after this many consecutive paints without a flood. */
 const calmPaintsBeforeCatchUp = 12;
 
 /** Whether the last paint can be shown again. Each new second and each action of the user requires a new paint. */
@@ -67,7 +65,7 @@ export class DiagramView {
   #isWhole = false;
   /**
    * Number of successive paints that were skipped. In a flood of events, the rows change faster than anyone can read.
-   * So most paints show the last rows again.
+   * So most paints show the same rows as before.
    */
   #skippedPaints = 0;
   #isFlood = false;
@@ -273,7 +271,7 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // A row without event log lines is described by its messages, so keep even those sent to uninvolved nodes.
+  // If a row has no lines in the event log, its messages describe it. So keep even those sent to uninvolved nodes.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

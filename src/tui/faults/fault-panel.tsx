@@ -204,7 +204,7 @@ const hostedFaultKinds = faultKinds
 const availableFaultKinds = (facts: RunFacts): readonly FaultKindRow[] =>
   protocolScreenOf(facts).isHosted ? hostedFaultKinds : faultKinds;
 
-/** Returns an example of this kind of fault that is valid now. */
+/** Returns a currently valid example of this kind of fault. */
 export function faultCommandExample(
   { example }: FaultKindRow,
   selected: NodeView['node'] | null,

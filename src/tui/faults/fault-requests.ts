@@ -1,6 +1,6 @@
 /**
- * Requests about faults, from keys and commands. Each request replaces all rules and partitions, so it also contains
- * the current faults. Otherwise it would remove the faults that other users have set.
+ * Turns key presses and commands into requests that change the faults. A request overwrites all rules and partitions,
+ * so it must repeat the current faults. Otherwise it would remove the faults that other users have set.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isNodeFault, type NodeFaultRequest, type NodeFaultName } from '../../schema/node-faults.js';
@@ -61,7 +61,7 @@ function expectedNetworkFaults({ pendingFaults, nowMs }: State, facts: RunFacts)
     : now;
 }
 
-/** Adds the faults that these commands request to the list of pending faults. */
+/** Returns the list of pending faults, extended by the faults that these commands request. */
 export function pendingFaultsAfter(
   state: State,
   commands: readonly ScreenCommand[],

@@ -152,7 +152,7 @@ function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, ki
   return [{ text: ` stopped at ${place}: s runs `, look: looks.warnChip }];
 }
 
-/** Segments with the number of faults and held messages, and the keys that list them. */
+/** Segments with the number of faults and held messages, and the keys that open their lists. */
 function faultSegments(facts: RunFacts): readonly Segment[] {
   const faults = faultsInForce(facts).length;
   const held = facts.heldMessages.length;
@@ -193,14 +193,14 @@ function elapsedText(elapsedMs: number): string {
 }
 
 /**
- * The header warns if a node's trace records are more than this late. Workers send records at least every 50 ms, so the
- * node must be paused or broken.
+ * The header warns if a node's trace records are delayed by more than this. Workers send records at least every 50 ms,
+ * so the node must be paused or broken.
  */
 const verdictDelayMaxMs = 1_500;
 
 /**
- * Time after the start of a run during which a missing leader is normal. The header then says that a leader is being
- * elected. At a slow pace, the time is longer.
+ * Time after the start of a run during which a missing leader is normal. During this time, the header says that a
+ * leader is being elected. In slow motion, the time is longer.
  */
 const electionGraceMs = 10_000;
 
@@ -280,7 +280,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
     return { text: `${viewedEventText(facts)}Electing a leader ...`, look: looks.dim, isUrgent: false };
   }
-  // Nobody can propose a value during a lecture, so this advice is left out.
+  // Nobody can propose a value during a lecture, so the advice to propose one is left out.
   const isUselessAdvice = state.guide?.isLecture === true && isObstacle(verdict.stuck, 'noValue');
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };

@@ -23,7 +23,7 @@ export type Layout = {
     readonly shape: NodeTableShape;
     /** Number of rows without the title; 0 also hides the title. */
     readonly rows: number;
-    /** Number of cells in a row, which share its width. */
+    /** Number of cells that share the width of one row. */
     readonly cellsPerRow: number;
   };
   /**
@@ -37,7 +37,7 @@ export type Layout = {
     readonly arrangement: 'beside' | 'stacked' | 'one';
     /** Width of the log. The log has the full width unless the messages stand beside it. */
     readonly eventLogColumns: number;
-    /** Height of the log, including its title. The log has the full height unless the messages stand below it. */
+    /** Height of the log, including its title. The log has the full height unless the messages are shown below it. */
     readonly eventLogRows: number;
   };
 };
@@ -55,8 +55,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen. `voterCount` is the number of proposers and acceptors. Their ballots matter most, so they keep
- * their full rows longest. If room is short, learners and clients shrink to small cells first.
+ * Divides the screen. `voterCount` is the number of proposers and acceptors. Their ballots matter most, so these nodes
+ * are the last to lose their full rows. If room is short, learners and clients shrink to small cells first.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;
@@ -137,7 +137,7 @@ function nodeTableLayout(options: {
   return { shape: cells <= rowsMax + 2 ? 'cells' : 'all-cells', rows: cells <= rowsMax + 2 ? cells : allCells };
 }
 
-/** Returns the cells per row that fill the rows evenly, for wider cells: 6 cells become 3 + 3, not 5 + 1. */
+/** Returns how many cells to put in each row. Balanced rows give wider cells, so 6 cells become 3 + 3, not 5 + 1. */
 const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
   Math.ceil(cellCount / Math.max(1, Math.ceil(cellCount / cellsPerRowMax))) || cellsPerRowMax;
 

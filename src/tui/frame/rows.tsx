@@ -61,7 +61,7 @@ export function Title({ name, rightText = '', columns, glyphs }: TitleProps) {
   return <Row text={titleRow({ name, focused: true, parts: [], rightText, width: columns, glyphs })} />;
 }
 
-/** A row of finished text. React renders it again only if the text has changed. */
+/** A row of preformatted text. React renders it again only if the text has changed. */
 export const Row = memo(function Row({ text }: { readonly text: string }) {
   return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>;
 });
@@ -71,7 +71,7 @@ export type Segment = { readonly text: string; readonly look: Look };
 type Props = {
   readonly segments: readonly Segment[];
   readonly columns: number;
-  /** A look that replaces the looks of all segments. */
+  /** A style that overrides the styles of all segments. */
   readonly look?: Look | null;
 };
 

@@ -70,7 +70,7 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 
 /**
  * Width of the name column for the group that contains line `index`: the width of the group's longest visible name. A
- * name wider than half the room is ignored, and pushes its entry's title to the right.
+ * name wider than half the room does not widen the column; it just pushes its entry's title to the right.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;
@@ -162,7 +162,7 @@ function EntryDetails({ entry, columns, rows }: DetailsProps) {
 // Lines of the list. The section of the chosen entry is open; every other section has one line.
 
 type HomeLine = {
-  /** The name of the section in its first line; empty in all other lines. */
+  /** The section's name if this is the section's first line, else empty. */
   readonly section: SectionName | '';
 } & (
   | { readonly type: 'entry'; readonly entry: HomeEntry; readonly isChosen: boolean }

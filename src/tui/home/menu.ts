@@ -5,7 +5,7 @@ import { type Direction, indexAfterMove, type MoveUnit } from '../panes/list-win
 import { type SearchedText, searchByWords } from '../../views/word-search.js';
 import { shellQuoted } from '../../views/words.js';
 
-/** Names of the sections, in the order of the screen. */
+/** Names of the sections, in display order. */
 export const sectionNames = [
   'Learn',
   'Questions',
@@ -51,7 +51,7 @@ export const createHome = (entries: readonly HomeEntry[]): Home => ({
 
 export type ShownEntries = {
   readonly entries: readonly HomeEntry[];
-  /** How well the entries answer what the user typed. Null if they were not searched by words. */
+  /** How well the entries answer what the user typed. Null if no word search took place. */
   readonly match: 'close' | 'near' | 'none' | null;
 };
 
@@ -63,8 +63,8 @@ export type ShownEntries = {
  * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the first
  *   group of the section "Questions".
  *
- * A filter of several words may be a question whose best answer has not loaded yet. To avoid showing a worse answer, it
- * is matched only against names and titles until all entries are loaded.
+ * A filter of several words may be a question whose best answer has not loaded yet. To avoid showing a worse answer,
+ * such a filter is matched only against names and titles until all entries are loaded.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -168,14 +168,14 @@ export type HomeTarget =
   /** A deliberately broken version of Paxos, by its name. */
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
-  /** A tour task or a challenge, by its name. `film` is the value that the student proposed in the first task. */
+  /** A tour task or a challenge, by its name. `film` is the student's value in the first task, a film title. */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section, by its number. `withoutRule` says which of the question's Paxos rules the
-   * nodes break, counting from 1. With 0, they break none.
+   * An entry of the "Questions" section, by its number. Each answer relies on some rules of Paxos. `withoutRule` says
+   * which of them the nodes break, counting from 1. With 0, they break none.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
-  /** A shipped lecture by its name, or a file. Steps count from 0. */
+  /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */
   | { readonly type: 'lecture'; readonly file: string; readonly step: number }
   /** A running cluster, by its address. */
   | { readonly type: 'cluster'; readonly url: string };

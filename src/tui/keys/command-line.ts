@@ -80,8 +80,8 @@ export const openRunUsage: readonly string[] = [
 ];
 
 /**
- * Parses a command that opens another run. Returns null for other verbs. The name of a preset alone starts this preset,
- * as in a shell.
+ * Parses a command that opens another run. Returns null for other verbs. Typing just a preset's name starts the preset,
+ * like a program's name in a shell.
  */
 function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCommand | null {
   const go = (to: HomeTarget): ParsedCommand => parsedEffect((state, facts) => switchToTarget(state, facts, to));
@@ -154,9 +154,7 @@ function attachToOwnCluster(
   return go(first.target);
 }
 
-/**
- * Returns the words that may come next, for completion with Tab. Returns null if the first word does not open a run.
- */
+/** Returns the possible next words, for Tab completion. Null unless the command is one that opens a run. */
 export function openCommandCompletions(
   [verb, ...others]: readonly string[],
   { home }: State,

@@ -1,4 +1,4 @@
-/** Keys that explain: why a value was decided, what proves a violation, and the steps of a lecture. */
+/** Keys that show why a value was decided or what proves a violation, and keys that step through a lecture. */
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
@@ -161,7 +161,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
     if (decrees !== null) return decreeNumber(decrees.first);
   }
   // A row may have no message, for example if a node only learns a decision. Then the slot's number is taken from the
-  // row's sentence.
+  // row's text.
   const [, told] = /\bslots? (\d+)/.exec(selectedRow?.row.lines.map(({ text }) => text).join(' ') ?? '') ?? [];
   if (told !== undefined) return decreeNumber(Number(told));
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);

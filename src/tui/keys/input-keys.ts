@@ -235,7 +235,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
         : parsedEffect((state) => openChosenEntry(state, false));
     },
   },
-  // Only the playground opens this line.
+  // Only the playground opens this prompt.
   'scenario-file': { prompt: () => 'Save as:', hint: () => '', parse: () => parsedCommands() },
 };
 
@@ -265,7 +265,7 @@ function commandHint(text: string, state: State, facts: RunFacts): string {
   return `${form}: ${shown.join(', ')}${shown.length < ways.length ? ', ...' : ''}`;
 }
 
-/** Parses a command in the faults panel. A command about a fault replaces the fault that the user chose to edit. */
+/** Parses a command in the faults panel. If the user is editing a fault, the new fault replaces it. */
 function parseFaultInput(text: string, state: State, facts: RunFacts): ParsedCommand {
   const replaced = state.overlay?.type === 'input' ? state.overlay.replacedFault : null;
   const refusal = mayControl(state, facts);
@@ -279,8 +279,7 @@ function parseFaultInput(text: string, state: State, facts: RunFacts): ParsedCom
 function completeInput(state: State, facts: RunFacts): Transition {
   const { overlay } = state;
   if (overlay?.type !== 'input') return transitionTo(state);
-  // Tab closes the input line but keeps the filter. Then the keys of the home screen choose among the entries that
-  // match.
+  // Tab closes the input line but keeps the filter. The user can then select a matching entry with the usual keys.
   if (overlay.purpose === 'home-filter') return transitionTo({ ...state, overlay: null });
   const characters = [...overlay.text];
   const before = characters.slice(0, overlay.cursor).join('');
@@ -308,7 +307,8 @@ function argumentCompletions(text: string, state: State, facts: RunFacts): reado
 type FindCompletions = (words: readonly string[]) => readonly string[];
 
 /**
- * Returns the last word and its completions. `findCandidates` returns the possible last words, given the words before.
+ * Returns the last word and its completions. `findCandidates` returns the possible last words, given the preceding
+ * words.
  */
 function lastWordCompletions(text: string, findCandidates: FindCompletions) {
   const words = text.split(' ').filter((word) => word !== '');
@@ -348,7 +348,7 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
  * - After "crash NODE": the crash points. After the crash point: the message types.
  * - After "of": the message types. After "hold": the message types and the nodes.
  *
- * Returns null in all other places, where a node's name comes next.
+ * Returns null everywhere else, since a node's name comes next there.
  */
 function faultWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] | null {
   const configuration = facts.cluster.preset?.configuration;

@@ -44,8 +44,8 @@ export type KeyRow = {
   /** Returns the hint for the current state. If the result is null, `hint` is shown. An empty text hides the key. */
   currentHint?(state: State, facts: RunFacts): string | null;
   /**
-   * Describes the key in the help and the manual. Null leaves the key out of both. This is for keys of version 0.1.0
-   * that still work, but have been replaced by newer keys.
+   * Describes the key in the help and the manual. Null leaves the key out of both, and is used for keys of version
+   * 0.1.0 that still work but have newer replacements.
    */
   readonly label: string | null;
   readonly effect: KeyEffect;

@@ -1,4 +1,4 @@
-/** Keys that move, search and filter: in the panes of a run, on pages and in lists. */
+/** Keys for moving, searching and filtering in panes, pages and lists. */
 import { decreeNumber } from '../../paxos/ballot.js';
 import { tableOrder } from '../../views/node-cells.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether a guide is open and no row of its diagram is selected. Enter then does the same as Space. The user opened the
- * guide with Enter, and is likely to press Enter again.
+ * Whether a step-by-step guide is open and no row of its diagram is selected. Enter then does the same as Space, since
+ * the user opened the guide with Enter, and is likely to press Enter again.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
@@ -328,8 +328,8 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
 }
 
 /**
- * Scrolls the open page. Returns null if the key does not scroll this page. On the page of a node, a line or a
- * violation, most keys go to the next node, line or violation. On these pages, only PgUp and PgDn scroll the text.
+ * Scrolls the open page. Returns null if the key does not scroll this page. Some pages show one node, line or
+ * violation. There, most keys go to the next one, and only PgUp and PgDn scroll the text.
  */
 function scrollPage(state: State, by: MoveUnit, direction: Direction, facts: RunFacts): State | null {
   const { overlay } = state;

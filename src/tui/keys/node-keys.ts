@@ -1,4 +1,4 @@
-/** Keys for the selected node: stop, kill, restart and pause it, and lose its messages. */
+/** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
 import { isAlive, type NodeView } from '../../views/node-view.js';
 import { couldStartSecondBroadcast } from '../../views/outcome.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../facts.js';

@@ -63,7 +63,7 @@ const mayKillAll: Permission = (state, facts) => {
   return nodesToKill(facts).length > 0 ? null : 'No node is running.';
 };
 
-/** Checks whether the run can be started again. This needs the name with which the run was opened. */
+/** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
     ? 'This run was started from the shell, so it cannot be restarted here. Press P for the home screen.'
@@ -193,8 +193,8 @@ function askToKillAll(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Lists the nodes that have a process of their own. Clients and services of hosted programs are left out, since they
- * run within this program.
+ * Lists the nodes that have a process of their own. With hosted programs, the clients and the services are left out,
+ * since they run inside paxos-tui.
  */
 function nodesToKill(facts: RunFacts): readonly NodeView[] {
   return nodesOf(facts).filter((node) => isAlive(node) && (node.pid !== null || !protocolScreenOf(facts).isHosted));
@@ -290,8 +290,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
  * Returns the home screen item that `]` or `[` opens: the next or previous one of the same kind (such as a preset) in
  * the same section.
  *
- * If several sections list the open item, the section from which the user opened it wins. The fallback is the last of
- * them, which matters for tour steps: only the last section lists them all.
+ * The open item may appear in several sections. We prefer the section from which the user opened it, and otherwise take
+ * the last one. A tour step, for example, can appear in several sections, but only the last has the whole tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

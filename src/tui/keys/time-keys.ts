@@ -148,7 +148,7 @@ export const timeKeys: KeySection = {
 /** The event that the screen shows. In the present, this is the newest event. */
 const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent ?? events.total;
 
-/** The event that the step keys move from: the selected diagram row's event if there is one, else the event shown. */
+/** The starting point for stepping: the event of the selected diagram row if there is one, else the event shown. */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
@@ -170,7 +170,8 @@ export function goToEvent(state: State, facts: RunFacts, wanted: number): Transi
 }
 
 /**
- * Goes to an event. Log and messages then end with this event, so both panes scroll to their end. The playback stops.
+ * Goes to an event. The log pane and the message pane then end with this event, so both scroll to the bottom. The
+ * playback stops.
  */
 const withShownEvent = (state: State, atEvent: number | null): State => ({
   ...followAllPanes(state),
@@ -207,7 +208,7 @@ function toggleClock(state: State, facts: RunFacts): Transition {
   return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
 }
 
-/** Starts or pauses playback. Playback starts at the past event shown, or at the first event if none is shown. */
+/** Starts or pauses playback. If the user views a past event, playback starts there, else at the first event. */
 function togglePlayback(state: State, facts: RunFacts): Transition {
   if (state.playbackSpeed !== null) return transitionTo({ ...state, playbackSpeed: null });
   const { state: there, commands } = goToEvent(state, facts, state.atEvent ?? facts.events.first);

@@ -182,7 +182,7 @@ const playWordHelp: readonly HelpLine[] = [
   ...diagramHelp,
 ];
 
-/** The key groups to list first: those of the violation evidence or step-by-step guide, if one is open. */
+/** The groups of keys to list first. If a violation's evidence or a step-by-step guide is open, its keys come first. */
 export const stepScopes = ({ evidence, guide }: State): readonly KeyScope[] =>
   evidence !== null ? ['evidence'] : guide !== null ? ['guide'] : [];
 
@@ -209,7 +209,7 @@ export function helpLines(
   });
 }
 
-/** The key scopes (places where a key works) in each screen's help: its own, and those of the views it can open. */
+/** For each screen, the key scopes (places where a key works) that its help covers, including the views it can open. */
 const keyScopesByScreen = {
   home: ['home', 'everywhere', 'help', 'input', 'question'],
   play: ['play', 'in-flight', 'friends', 'everywhere', 'pages', 'help', 'input', 'question'],
@@ -227,8 +227,9 @@ function keysText(keys: readonly string[]): string {
 type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine[] };
 
 /**
- * The key bindings of a screen. A binding that means the same in several places is listed once. The bindings for
- * violation evidence and for step-by-step guides come first while that view is open, and last otherwise.
+ * The key bindings of a screen. A binding that means the same in several places is listed once. The keys for a
+ * violation's evidence come first while the evidence is open, and last otherwise. The same goes for the keys of a
+ * step-by-step guide.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];

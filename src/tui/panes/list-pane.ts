@@ -51,7 +51,7 @@ export type ListView = {
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
-  /** Dropped items that match the filter. They are read from the timeline again. Null without a filter. */
+  /** Matching items that are too old for the list, read again from the timeline. Null without a filter. */
   readonly olderItems: OlderItems<unknown> | null;
 };
 
@@ -77,7 +77,7 @@ export function listPaneRows(options: {
   /** The names of the columns, above the lines. */
   readonly headRows?: readonly string[];
   readonly lines: readonly string[];
-  /** The text in place of the lines if there are none. */
+  /** The text to show if there are no lines. */
   readonly emptyReason: string;
   readonly width: number;
   readonly rows: number;

@@ -1,4 +1,4 @@
-/** Scrolling in lists: cursor movement, and `ListWindow`, a view of a list that keeps only its newest items. */
+/** Scrolling in lists: cursor movement, and `ListWindow`, a view of a list. The list keeps only its newest items. */
 
 /** -1 goes up or backwards, 1 goes down or forwards. */
 export type Direction = -1 | 1;
@@ -36,8 +36,8 @@ export type WindowPage<Item> = {
 };
 
 /**
- * Maximum number of items in a paused window. A paused window grows, since newer items are added whenever the user
- * scrolls to its end.
+ * Maximum number of items in a window that has stopped following the list. Such a window still grows, since newer items
+ * are added whenever the user scrolls to its end.
  */
 const pausedItemsMax = 50_000;
 
@@ -66,7 +66,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    */
   #paused: { items: readonly Item[]; pageEnd: number; cursorIndex: number | null } | null = null;
 
-  /** The items that were painted last, one for each row below the pane's title. */
+  /** The items of the most recent paint, one for each row below the pane's title. */
   paintedItems: readonly Item[] = [];
 
   get follows(): boolean {
@@ -93,7 +93,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // A new search finds all dropped items itself, so the items in `#aged` are no longer needed.
+    // `#aged` holds the matches that the list dropped after the previous search began. A new search of the whole run
+    // finds them again, so `#aged` can be cleared.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -281,8 +282,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns the lines that fit; an item may take several. If there are too many, the oldest lines are dropped, but never
- * those of the chosen item. If there are too few, `itemsBelow` fills the remaining rows.
+ * Returns the lines that fit; an item may take several lines. If there are too many, the oldest lines are dropped, but
+ * never those of the chosen item. If there are too few, `itemsBelow` fills the remaining rows.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

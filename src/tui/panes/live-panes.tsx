@@ -1,6 +1,6 @@
 /**
- * The panes between node table and footer. Log and messages stand beside or below each other, or only one of them is
- * shown. The panes are painted without React.
+ * The panes between the node table and the footer. The log and the messages are side by side or stacked, or only one of
+ * them is shown. The panes are painted without React.
  */
 import type { EventLog, EventLogLine } from '../../views/sentences/event-log.js';
 import type { MessagesView, MessageView } from '../../views/messages.js';
@@ -148,10 +148,7 @@ export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
 /** The data for painting the rows at one moment. */
 type PaintInput = { readonly state: State; readonly facts: RunFacts; readonly panes: LivePanes };
 
-/**
- * Marks the place of the painted rows in a frame of Ink. It is a character of the private-use area, which no text
- * contains.
- */
+/** Marks where the painted rows go in Ink's output. It is a Unicode private-use character, which no text contains. */
 const paintedRowsPlaceholder = '\ue000';
 
 type PaintRows = (input: PaintInput) => readonly string[];
@@ -160,7 +157,7 @@ export class ScreenCanvas {
   #frame: readonly string[] = [];
   #paint: PaintRows = () => [];
 
-  /** Sets the function that paints the rows. This function is used from the next frame on. */
+  /** Sets the function that paints the rows. `paint` is used from the next frame on. */
   setPainter(paint: PaintRows): void {
     this.#paint = paint;
   }

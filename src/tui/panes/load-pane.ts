@@ -20,7 +20,7 @@ type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
 /**
  * The load that runs if the user gives no options. It is large enough to fill a batch, but small enough that the
- * sentence about each slot stays readable.
+ * description of each slot stays readable.
  */
 const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
 
@@ -152,8 +152,8 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;
-  // `load` is only the generated workload, not a preset's fixed list of operations. So this hint also appears while
-  // clients send those operations.
+  // `load` is null unless a generated workload is running. So this hint also appears while clients are sending the
+  // fixed list of operations from a preset.
   if (load === null) parts.push(...(mayChange ? [{ text: 'b starts one', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;

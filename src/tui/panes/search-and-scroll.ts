@@ -28,8 +28,9 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if the pane contains no further match.
  *
- * While the user views a past event, the message pane shows each message's state at that time, so it would miss a
- * message that is "lost" later. A search there always returns false, which makes the caller search the whole run.
+ * While the user views a past event, a search in the message pane always returns false, so that the caller searches the
+ * whole run. The pane shows each message's state at that event, so a search for "lost" would miss messages that are
+ * lost later.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -169,7 +170,7 @@ function planLineSearch(
   };
 }
 
-/** Returns the event at which the search continues beyond the pane, or null if there is none. */
+/** Returns the event at which to start searching the lines that the pane does not hold. Null if there are none. */
 function lineSearchStart(
   { state, panes }: Store,
   timeline: Timeline,
@@ -200,8 +201,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // If the user views a past event and has selected no message, `from` is just the last visible message, so a backward
-  // search must include it.
+  // If the user views a past event and has selected no message, `from` is just the last visible message. It has not
+  // been checked for a match yet, so a backward search must include it.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

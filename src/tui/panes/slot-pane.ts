@@ -82,8 +82,8 @@ const labelsWidth = (nodes: readonly NodeView[]): number => nodes.reduce((sum, {
 
 function slotColumnsFor(width: number, facts: RunFacts): SlotColumnWidths {
   const whole = Math.max(labelsWidth(votersOf(facts)), labelsWidth(executorsOf(facts)));
-  // Two columns list the nodes that accepted and that executed a slot. If these lists would leave too little room for
-  // the slot's command, the columns show only how many nodes did so.
+  // One column lists the nodes that accepted a slot, and another lists those that executed it. If these lists would
+  // leave too little room for the slot's command, the columns show only how many nodes did so.
   const nodesWidth = width >= 46 + 2 * whole ? Math.max(9, whole) : 6;
   const slotWidth = Math.max(5, String(facts.slots.lastSlot ?? 0).length + 1);
   return { slotWidth, ballotWidth: 7, nodesWidth, hasExecutedColumn: width >= 50 };
@@ -182,7 +182,7 @@ export const areSlotsShown = (state: State, facts: RunFacts): boolean =>
 /** A slot in the list of the slot view. Its id is its number. */
 export type ListedSlot = { readonly id: number };
 
-/** Adds new slots to the list, including holes. A filter shows only slots whose number or text contains it. */
+/** Adds new slots to the list, including holes. With a filter, only slots with a matching number or text are shown. */
 export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts: RunFacts): void {
   const { firstSlot, lastSlot } = facts.slots;
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
@@ -216,7 +216,7 @@ export function slotToExplain(state: State, facts: RunFacts): number | null {
 type SlotStatus = 'hole' | 'proposed' | 'accepted' | 'chosen' | 'decided';
 
 export function slotState(slot: SlotView | null, facts: RunFacts): SlotStatus {
-  // A snapshot contains only decided slots. A slot without a snapshot, a proposal or a decision is a hole.
+  // A snapshot contains only decided slots. Any other slot is a hole if it has no proposal and no decision.
   if (slot !== null && slot.nodesWithSnapshot.length > 0) return 'decided';
   if (slot === null || (slot.proposals.length === 0 && slot.decision === null)) return 'hole';
   if (slot.decision !== null) return 'decided';

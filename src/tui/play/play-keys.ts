@@ -398,7 +398,7 @@ export const playKeys: readonly KeySection[] = [
   },
 ];
 
-/** Creates the effect of a key in the playground. On other screens, the key does nothing. */
+/** Wraps a key handler so that it runs only in the playground. On other screens, the key does nothing. */
 function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Transition): KeyEffect {
   return (state, facts) => {
     const [{ playView }, { playState }] = [state, facts];

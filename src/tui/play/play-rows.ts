@@ -264,7 +264,7 @@ function shortPlayNodeText({ name, promisedBallot, acceptedProposal, decidedProp
 const playNodeStateSymbol = ({ processState, mustAbstain }: PlayNode): string =>
   processState === 'gone' ? 'x' : processState === 'paused' ? 'z' : mustAbstain ? '!' : ' ';
 
-// The story: each move with an explanation, and the scenario's comment on the next step.
+// The history: each of the user's moves with an explanation, and the scenario's comment on the next step.
 
 export function playHistoryRows(
   state: PlayState,

@@ -112,9 +112,9 @@ type PlayLayout = {
   readonly nodeDetailRows: number;
   readonly lists: readonly { readonly pane: PlayList; readonly rows: number }[];
   readonly listColumns: number;
-  /** Number of rows for the move history, or for the diagram in its place. */
+  /** Number of rows for the move history, or for the diagram if that is shown instead. */
   readonly historyRows: number;
-  /** Number of rows below the diagram. These rows show the next step, with the comment of the scenario. */
+  /** Number of rows below the diagram. These rows show the next step, with the scenario's comment on it. */
   readonly nextStepRows: number;
   readonly historyColumns: number;
   /** Whether the move history is beside the lists. */
@@ -177,7 +177,7 @@ export function currentPlayLayout(state: State, playView: PlayView, playState: P
 
 type PlayScreenItem =
   | { readonly list: PlayList; readonly index: number }
-  /** The row of the diagram, counted below the title and the names of the columns. */
+  /** The row of the diagram, not counting the title and the column names. */
   | { readonly diagramRow: number };
 
 const headerRows = 1;

@@ -1,5 +1,5 @@
 /**
- * The screen of programs that students write for the course. It shows the values that the programs received, and the
+ * The screen for programs that students write as coursework. It shows the values that the programs received, and the
  * values that their learners printed.
  */
 import { outcomesByProtocol } from '../../views/outcome.js';

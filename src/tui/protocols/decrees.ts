@@ -244,8 +244,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side has `node`, and is filled up so that
- * it has one proposer and one acceptor. The second side has the remaining proposers and acceptors.
+ * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side has `node`, plus the nodes needed to
+ * give it one proposer and one acceptor. The second side has the remaining proposers and acceptors.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

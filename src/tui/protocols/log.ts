@@ -145,8 +145,8 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * The state of the replica while its process is up, else the state of the process. A lagging replica without a leader
- * is "up" rather than "catching up", since the table replaces only "up" with the election countdown.
+ * The state of the replica while its process is up, else the state of the process. The table shows the election
+ * countdown only in place of the word "up". So a lagging replica without a leader counts as "up", not as "catching up".
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -290,7 +290,10 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
 /** Matches the app's reply to a malformed operation. Such an operation fails in every state of the app. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
-/** Parses the text typed after the `p` key. The chat app takes plain text, so `say cheese!` is posted as it is. */
+/**
+ * Parses the text typed after the `p` key. The chat app takes plain text, so `say cheese!` is posted whole, although
+ * `say` is also a command.
+ */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
   if (logViewOf(facts).settings.app !== 'chat' || text.trim() === '') return parseProposeCommand(text, state, facts);
   const line = parseChatLine(text);

@@ -18,7 +18,7 @@ export type ProtocolScreen = {
   /** The open decree; null for protocols that fill slots continuously. */
   openDecree(facts: RunFacts): Decree | null;
 
-  /** Columns of the node table for this width, for nodes or for clients. */
+  /** The node table's columns at this width. Clients have their own columns. */
   columns(width: number): readonly Column[];
   clientColumns(width: number): readonly Column[];
   /** The node's state or its most important figure, for tables without room for columns. */
@@ -28,9 +28,9 @@ export type ProtocolScreen = {
   /** Describes the effect on the node if it loses its disk. */
   wipeWarning(node: NodeView): string;
 
-  /** The header segments that summarize what has been decided. `isShort` asks for the fewest words. */
+  /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
   outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
-  /** Number of rows that the statistics between node table and panes can fill. */
+  /** Number of rows that the statistics can fill. They appear between the node table and the panes. */
   readonly statisticsRowsWanted: number;
   statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[];
   /** Widths of two columns in the list of messages: for the label of a node, and for a ballot. */
@@ -77,7 +77,7 @@ export type ProtocolScreen = {
 export type NodePageRows = {
   /** The role and the storage of the node. */
   readonly roleRows: readonly PageRow[];
-  /** The state of the node: what it knows, promised and did. */
+  /** The state of the node: what it knows, and what it has promised and done. */
   readonly stateRows: readonly PageRow[];
   /** Explains how the messages of the node are counted, if that is not obvious. */
   readonly messageCountNote?: string;

@@ -96,7 +96,7 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
     processLook,
   );
 
-/** A column with the state and the most serious fault, for screens without room for a column of faults. */
+/** A column that combines the state and the most serious fault, for screens too narrow to show them separately. */
 export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
   stateColumn((node, facts, width) => {
     const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;
@@ -151,7 +151,7 @@ function faultTexts(node: NodeView, facts: RunFacts): readonly string[] {
   return faults;
 }
 
-/** The most serious fault of a running process, in one or two words. It is undefined without faults. */
+/** The most serious fault of a running process, in one or two words. Undefined if it has no fault. */
 export function worstFaultText(node: NodeView, facts: RunFacts): string | undefined {
   return node.mustAbstain ? 'wiped' : faultTexts(node, facts).find((text) => text !== node.exitReason);
 }

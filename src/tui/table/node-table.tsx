@@ -87,8 +87,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * A node without a row of its own gets a small cell. These are the cell's columns: the name, the state or most serious
- * fault, and the most important number. Wide cells have room for a state such as "retries in 6 s".
+ * A node without a row of its own gets a small cell. A cell has three parts: the name, the state (or the most serious
+ * fault), and the most important number. Wide cells have room for a state such as "retries in 6 s".
  */
 const cellColumns = columnsByScreen(
   [0, 36],

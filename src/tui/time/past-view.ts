@@ -29,7 +29,7 @@ type ShownState = {
 
 export class PastView {
   readonly #feed: RecordFeed;
-  /** The panes of the present. While a past event is shown, these panes are kept with their scroll positions. */
+  /** The live panes. While a past event is shown, they keep their scroll positions. */
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
@@ -158,8 +158,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
 }
 
 /**
- * Describes the event in the words of the diagram. In single-decree Paxos, the text does not say that a value was
- * chosen, since another line of the header already says so.
+ * Describes the event with the same wording as the diagram. In single-decree Paxos, the text does not say that a value
+ * was chosen, since another line of the header already says so.
  */
 function momentText(
   { event, messages, turns }: ShownMoment,

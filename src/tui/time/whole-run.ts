@@ -4,7 +4,7 @@
  */
 import type { Timeline } from '../../timeline/timeline.js';
 
-/** Computes the lines or messages between two events again, in order. */
+/** Recomputes the lines or messages between two events, in order. */
 export type ReadItems<Item> = (begin: number, end: number) => Iterable<readonly Item[]>;
 
 /** The timeline to search, and the functions that cancel the search and report its progress. */
@@ -97,8 +97,8 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // Before it yields its first item, the search must compute the state at its starting event, which may take long. So
-  // the first time slice ends after one item.
+  // The first item may take long, since the search must first compute the state at its starting event. So we treat the
+  // first time slice as used up, and let the event loop run right after that item.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -127,7 +127,7 @@ type ItemWithEvent = { readonly id: number; readonly event: number };
 type OlderItemsQuery<Item> = {
   readonly timeline: Timeline;
   readonly readItems: ReadItems<Item>;
-  /** Identifies the filter. Another filter starts a new search. */
+  /** Identifies the filter. A different filter starts a new search. */
   readonly filterKey: string;
   isMatch(item: Item): boolean;
   readonly itemsInMemory: readonly Item[];

@@ -274,7 +274,7 @@ export const tourSteps: readonly TourStep[] = [
   },
 ];
 
-/** The data from which the tour judges a task: either the playground or a run, and the student's input. */
+/** The data from which the tour judges a task: the student's input, and the state of the playground or the run. */
 export type TourScreenState = {
   readonly playState: PlayState | null;
   readonly facts: RunFacts | null;
@@ -303,13 +303,13 @@ export type TourStep = {
   /** The name of the step on the command line. */
   readonly name: string;
   readonly setup: TourSetup;
-  /** Whether this step continues the previous step's game instead of starting a new one. */
+  /** Whether this step continues with the previous step's cluster instead of starting a new one. */
   readonly continues?: true;
   readonly task: string;
   /** The text after the task is done. If several answers are possible, each answer has its own text. */
   readonly explanation: string | { readonly [answer: string]: string };
   isDone(seen: TourScreenState): boolean;
-  /** Says why the task can no longer be completed, and how to get back on track. Returns null while it still can. */
+  /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
   offTrackReason?(seen: TourScreenState): string | null;
   /** Whether the task needs an answer in words. */
   readonly needsAnswer?: true;
@@ -319,7 +319,7 @@ export type TourStep = {
 
 const duelRounds = 10;
 
-/** The possible answers, and the broken version that each one names. */
+/** The possible answers, and the broken version of Paxos that each one names. */
 const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; readonly explanation: string } } = {
   1: {
     quirk: 'forgets-promise',

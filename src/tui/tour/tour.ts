@@ -68,7 +68,7 @@ export const withTourProgress = (entries: readonly HomeEntry[], reached: readonl
 
 /**
  * Checks whether the task is done. A completed step stays completed. If the student has made the task impossible,
- * `offTrackReason` says how to return.
+ * `offTrackReason` says how to get back on track.
  */
 export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'film'>): Tour {
   const step = findStep(now.step);
@@ -79,7 +79,7 @@ export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'fi
   return offTrackReason === now.offTrackReason ? now : { ...now, offTrackReason };
 }
 
-/** Starts a step of the tour. If `name` is null, ends the tour, and the screen gets its rows back. */
+/** Starts a step of the tour. If `name` is null, ends the tour, which frees its rows on the screen. */
 export function withTourStep(state: State, name: string | null, film = defaultFilm): State {
   const step = name === null ? null : findStep(name);
   if (step === null) {
@@ -100,9 +100,9 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. In the first step, the student chooses the film (the value) that Amy
- * proposes, and later steps reuse it. If the student picks a film that another node proposes later, the choice is
- * ignored, since the two proposals would look alike.
+ * Returns the next or previous step of the tour. In the first step, the student chooses the film (the value) that the
+ * node Amy proposes, and the following steps reuse it. The choice is ignored if another node in the tour proposes the
+ * same film, since the two proposals would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -182,7 +182,7 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // If the step is in another run, set the index before that run opens, so that the next key press continues from it.
+  // If the step is in another run, set the index before that run opens, so that the next key continues from this step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;
@@ -225,7 +225,7 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
   );
 }
 
-/** The events of the violation that the diagram shows; undefined if it shows no evidence. */
+/** The events that the diagram shows as evidence of a violation; undefined if it shows no evidence. */
 export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
 
 export function leaveEvidence(before: State): State {

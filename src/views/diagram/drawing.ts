@@ -16,7 +16,7 @@ export type DiagramColumns = {
 
 /**
  * Returns the nodes in the order in which messages travel: clients, proposers, acceptors, learners. In a replicated
- * log, the replicas follow the clients. A node with several roles counts for its first role.
+ * log, the replicas follow the clients. A node with several roles is placed by its first role.
  */
 export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
   const { clients, proposers, acceptors, learners } = configuration;
@@ -44,8 +44,8 @@ const separateColumnsMax = 3;
 /** Roles whose nodes may share a column. Acceptors and replicas keep their own columns as long as there is room. */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * The user may ask for one column per node, but these columns may not fit. Then the nodes of some roles must share a
- * column. These sets of roles are tried in order, until the columns fit.
+ * If one column per node does not fit, the nodes of some roles must share a column, even if the user asked otherwise.
+ * These sets of roles are tried in order, until the columns fit.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
@@ -109,7 +109,7 @@ function groupByRole(
   return columns;
 }
 
-// Drawing the lifelines and arrows of a row.
+// The following functions draw the lifelines and arrows of a row.
 
 /** The characters of a diagram. Each character takes one column in every terminal that supports it. */
 export const diagramCharacters = {
@@ -145,7 +145,8 @@ export function drawDiagramRow(
     drawArrowLine(cells, from, [...ends.keys()], columnWidth);
     for (const [place, counts] of ends) if (place !== from) drawArrowHead(cells, place, from, counts, columnWidth);
     for (const node of row.nodes) cells[lifelineOffsets.get(node) ?? from] = diagramCharacters.event;
-    // Messages within one column have no arrow. Their count is drawn beside the node instead.
+    // A message has no arrow if its sender and receiver share a column. Such messages appear as a count beside the
+    // node.
     const own = ends.get(from);
     if (own !== undefined) cells[from + 1] = countCharacter(own.arrived + own.open + own.lost);
   }
@@ -210,7 +211,7 @@ function drawArrowHead(cells: string[], place: number, from: number, counts: Cou
 }
 
 /**
- * Returns a number as one character. A number above nine becomes "+". The sentence and the details of the row show the
- * exact number.
+ * Returns a number as one character. A number above nine becomes "+". The row's text and its details show the exact
+ * number.
  */
 const countCharacter = (count: number): string => (count > 9 ? '+' : String(count));

@@ -63,7 +63,8 @@ const actingNodeNamesMax = 4;
 
 /**
  * Returns the names of the acting nodes, which go in front of the row's sentence; empty for cluster-wide events.
- * - If the sentence starts with a verb, the names are its subject. The verb is singular, hence "each of l1 and l2".
+ * - If the sentence starts with a verb, the names are its subject. Verbs are always singular, so several nodes are
+ *   written as "each of l1 and l2".
  * - If the sentence already has a subject, the names are just a label: "l1 and l2:".
  */
 export function actingNodeNames(
@@ -84,18 +85,18 @@ export function actingNodeNames(
 }
 
 /**
- * Matches a sentence that starts with a verb, or a line that a program printed ("| ..."). The lookahead excludes
- * subjects that end in "s" like a verb, as in "apples is chosen".
+ * Matches a sentence that starts with a verb, or a line that a program printed ("| ..."). The lookahead excludes nouns
+ * that look like verbs because they end in "s", such as the value "apples" in "apples is chosen".
  */
 const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
-/** Returns the sentence without the acting nodes. */
+/** Returns the sentence without the names of the acting nodes. */
 export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   rowActions(row, diagramNames).join('; ');
 
 /**
- * Returns the sentence, shortened to one row. It can be long, since a busy client sends and receives dozens of messages
- * in one step.
+ * Returns the sentence, shortened to one row. The full sentence can be long, since a busy client sends and receives
+ * dozens of messages in one step.
  */
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   shortenActions(rowActions(row, diagramNames)).join('; ');

@@ -254,7 +254,7 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
 /**
  * Whether the diagram shows the row when the event log is set to `level`. It does if the row has:
  * - a log line of that level or higher, or
- * - at `info` or `debug`, a chosen value, a new leader or a message (routine messages only at `debug`).
+ * - a chosen value, a new leader or a message. These count at `info` and `debug`, but routine messages only at `debug`.
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

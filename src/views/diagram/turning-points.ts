@@ -46,7 +46,7 @@ export type TurningPoints = {
   /** Number of older turning points that were dropped. */
   readonly dropped: number;
   fold(record: TraceRecord): void;
-  /** The bulk of the state. It is plain data, so that it can be stored separately. */
+  /** Most of this object's state. It is plain data, so that it can be stored separately. */
   readonly savedState: SavedTurningPoints;
   /** Returns an independent copy. If `kept` is given, it replaces the `savedState` of the copy. */
   fork(kept?: SavedTurningPoints): TurningPoints;

@@ -1,7 +1,7 @@
 /**
- * Explains each event of a single-decree run to a reader who learns Paxos: what a promise forbids, why a message was
- * rejected, why a proposer is not free to choose a value, when a value is chosen, and which nodes know this.
- * Explanations use the state of all nodes, which no single node knows. Start with `explainRecord`.
+ * Explains each event of a single-decree run to a student of Paxos: what a promise forbids, why a message was rejected,
+ * why a proposer is not free to choose a value, when a value is chosen, and which nodes know this. Explanations use the
+ * state of all nodes, which no single node knows. Start with `explainRecord`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
@@ -56,7 +56,7 @@ export function explainClusterRoles(
   ];
 }
 
-/** Explains a record. The list is empty if there is nothing to learn. `statusBefore` is the state before the record. */
+/** Explains a record. The list is empty if there is nothing to say. `statusBefore` is the state before the record. */
 export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, naming: Naming): readonly string[] {
   switch (record.kind) {
     case 'step':
@@ -75,7 +75,7 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
   }
 }
 
-/** Explains messages that the user moved by hand and that no node has received yet. */
+/** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
 export function explainManualMoves(
   traffic: readonly ManuallyMovedMessage[],
   how: 'lost' | 'held' | 'twice' | 'nobody' | 'waits' | 'put',

@@ -1,4 +1,4 @@
-/** Explains all steps except promises and votes: submitted values, timers, decisions, queries, crashes and restarts. */
+/** Explains submitted values, timers, decisions, queries, crashes and restarts: all steps except promises and votes. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer, unreachable } from '../../paxos/effect.js';
 import type { SingleDecreeMessage } from '../../paxos/message.js';

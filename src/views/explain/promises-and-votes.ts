@@ -1,6 +1,6 @@
 /**
- * Explains the two phases: what promises, votes and rejections mean to a proposer, and what prepares and accepts mean
- * to an acceptor.
+ * Explains the two phases: what promises, votes and rejections mean to a proposer, and what prepare and accept messages
+ * mean to an acceptor.
  */
 import { type Ballot, compareBallots, isSameBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { SingleDecreeMessage } from '../../paxos/message.js';

@@ -56,7 +56,7 @@ function votesText(step: StepToExplain, voters: readonly NodeId[]): string {
   return `only the ${voters.length === 1 ? 'vote' : 'votes'} of ${nodeNames(step, voters)}`;
 }
 
-/** Explains a wrong step: the node proposes without a quorum of promises, or not the value that they require. */
+/** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
 function explainWrongProposal(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const { record, statusBefore } = step;
   const propose = record.effects.find((effect) => effect.type === 'propose');
@@ -147,7 +147,7 @@ function explainFalseQueryReply(step: StepToExplain, from: NodeId, message: Mess
   ];
 }
 
-/** Explains that the node believes a decision that no quorum has made. */
+/** Explains that the node believes a value is decided, although no quorum has accepted it. */
 function explainFalseDecision(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const { statusBefore, record } = step;
   if (message?.type !== 'decision' || message.decree !== statusBefore.decree || !hasEffect(step.record, 'decide'))

@@ -211,8 +211,8 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Returns two texts for a delay: its length as stretched by the pace, such as "6 s", and a note with the length that
- * was typed, such as " (300 ms at full pace)". At full pace nothing is stretched, so the note is empty.
+ * Returns two texts for a delay: its length in slow motion, such as "6 s", and a note with the length that was typed,
+ * such as " (300 ms at full pace)". Without slow motion, the note is empty.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {

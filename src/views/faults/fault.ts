@@ -12,7 +12,7 @@ import {
 } from '../../faults/settings.js';
 import type { NodeFaultRequest } from '../../schema/node-faults.js';
 
-/** The rules and groups of the network, without the seed. */
+/** The network's fault rules and partitions (`groups`), without the seed. */
 export type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
 
 /** A set of links, given by their senders and receivers. Node lists are sorted, and null stands for all nodes. */
@@ -151,7 +151,7 @@ const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<F
   hold: { isHeld: false },
 };
 
-/** Removes effects from the rules. Rules without any remaining effect are left out. */
+/** Removes effects, such as loss, from the rules. Rules without any remaining effect are left out. */
 function removeEffects(
   rules: readonly FaultRule[],
   goes: (rule: FaultRule, harm: FaultEffect) => boolean,

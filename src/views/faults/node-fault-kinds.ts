@@ -72,13 +72,13 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   /** The verb that ends the fault. The name of the node follows this verb. */
   readonly endVerb: string;
   parse: FaultParser<NodeFault<Name> & { readonly node: NodeId }>;
-  /** Returns the words after the verb, from which `parse` creates the same fault. */
+  /** Returns the arguments of the fault's command. Passing them to `parse` gives the same fault. */
   commandArguments(fault: NodeFault<Name>, label: string): string;
   /** The value that means "no fault". */
   readonly inactiveFault: NodeFault<Name>;
   /** Whether the fault belongs to the process and ends with it. Other faults survive a restart. */
   readonly endsWithProcess: boolean;
-  /** Whether the fault breaks an assumption of Paxos, such as durable promises. */
+  /** Whether the fault breaks an assumption of Paxos, for example that promises are durable. */
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
@@ -88,7 +88,7 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   eventText(fault: NodeFault<Name>): string;
   /** The result that a scenario prints for the fault's command. */
   scenarioText(fault: NodeFault<Name>): string;
-  /** Describes the fault in the plan of a preset. */
+  /** Returns the fault's text for a preset's plan. */
   planText(fault: NodeFault<Name>, label: string): string;
   readonly nodeTableText: string;
   readonly panelLines: readonly PanelLine[];
@@ -99,7 +99,7 @@ type FaultState<Name extends NodeFaultName> = {
   readonly fault: NodeFault<Name>;
   /** The verb of the command that sets this state, such as "lie" in "lie a3". */
   readonly verb: string;
-  /** What the node has in this state, with its article: "a lying disk". */
+  /** What the node has in this state, including "a" or "an": "a lying disk". */
   readonly has: string;
   /** The consequence of this state, in words. */
   readonly effect: string;
@@ -109,7 +109,7 @@ type FaultState<Name extends NodeFaultName> = {
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 
-/** Creates a fault that is either on or off and survives a restart. All its texts come from its two states. */
+/** Creates a fault that is either on or off and survives a restart. Its texts come from `on` and `off`. */
 function onOffFault<Name extends NodeFaultName>({
   on,
   off,

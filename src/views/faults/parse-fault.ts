@@ -171,7 +171,7 @@ function parseCut(words: readonly string[], names: NamedNodes): ParseResult<Faul
   return fault;
 }
 
-/** Parses a hold. The message types may come first, as in "hold promise a3 -> p0". */
+/** Parses a `hold` command. The message types may come first, as in "hold promise a3 -> p0". */
 function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   const firstOther = words.findIndex((word) => !isMessageTypeWord(word, names));
   const types = firstOther === -1 ? words : words.slice(0, firstOther);

@@ -42,7 +42,8 @@ export function findLogCounterexample(
   return logCounterexampleOf({ core: options.core, bounds: options.bounds, quirks, findings, moves });
 }
 
-// Writes the steps of a violation as commands, replays them on the explored protocol code, and runs the full checker.
+// Writes the steps of a violation as commands, replays them on the same protocol code as the search, and runs the full
+// checker.
 
 type LogViolationTrace = {
   readonly core: LogNodeFunctions;

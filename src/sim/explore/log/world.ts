@@ -3,7 +3,7 @@
  * deliver a message late, repeatedly or never, and every possible next step.
  *
  * A state is a vector of numbers. The first numbers stand for the states of the replicas, possible leaders first. The
- * last number contains the remaining crashes and catch-ups.
+ * last number says how many more crashes and catch-ups are allowed.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -75,7 +75,7 @@ export type LogWorld = {
 
 const noFindings: readonly Finding[] = [];
 
-/** The last number of a state packs two budgets: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
+/** A state vector ends with two budgets: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
 const catchUpBudgetUnit = 16;
 
 export function createLogWorld(options: LogWorldOptions): LogWorld {

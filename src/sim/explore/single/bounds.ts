@@ -15,7 +15,7 @@ export type SingleDecreeBounds = {
   readonly duplicates: number | 'any';
   /** Number of crashes in one run, over all nodes. A crashed node restarts from its disk at once. */
   readonly crashes: number;
-  /** Number of times that each retransmission timer may fire. Back-off timers are limited only by the rounds. */
+  /** Number of times that each retransmission timer may fire. For back-off timers, only the limit on rounds applies. */
   readonly timers: number;
   /** Whether losing a message is a step of its own. If not, a loss is modelled by never delivering the message. */
   readonly loss: boolean;

@@ -22,7 +22,7 @@ export type Counterexample = {
   readonly findings: readonly Finding[];
   /** Number of steps from the initial state. */
   readonly depth: number;
-  /** The whole scenario with its answers. */
+  /** The whole scenario including the output of its commands. */
   readonly text: string;
   /** The verdict of the full checker at the end. */
   readonly verdict: readonly string[];
@@ -195,7 +195,7 @@ export function trailStepOf(
   return { type: kind, node, to, input, outcome: isTaken ? world.nodes.stepNode(number, input) : null };
 }
 
-/** Returns the number of one node's state. */
+/** Returns the id of one node's state. */
 export function nodeStateIdOf(
   { layout, configuration, acceptorSteps }: SingleDecreeWorld,
   state: Int32Array,

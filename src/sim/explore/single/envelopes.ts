@@ -41,7 +41,7 @@ export function internEnvelope(envelopes: Envelopes, envelope: Envelope): number
   return intern(envelopes, key, envelope, () => hashOfText(key));
 }
 
-/** A set of envelopes by their numbers, ascending. */
+/** A set of envelopes, as their ids in ascending order. */
 export type EnvelopeSet = readonly number[];
 
 export function withEnvelope(set: EnvelopeSet, parcel: number): EnvelopeSet {

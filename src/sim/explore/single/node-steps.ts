@@ -1,7 +1,7 @@
 /**
  * The steps of acceptors. The global state stores each acceptor together with all messages to and from it; this is the
- * acceptor's "column". A step of an acceptor changes only its column, so the steps of each column are computed only
- * once. A promise or vote that has been counted is stored with the proposer or learner, not in the column.
+ * acceptor's "column". A step of an acceptor changes only its column, so the steps of each column are computed once and
+ * cached. A promise or vote that has been counted is stored with the proposer or learner, not in the column.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {

@@ -36,8 +36,8 @@ export type HistoryWithFindings = { readonly history: NodeHistory; readonly find
 export const emptyHistory: NodeHistory = { promised: null, votes: [], proposals: [], decisions: [] };
 
 /**
- * Adds one step to a history. The writes of the step are handled first, since they are durable before any message of
- * the step leaves. The order of the effects does not matter.
+ * Adds one step to a history. Its writes are handled first, wherever they appear among the effects, since they are
+ * durable before any message of the step leaves.
  */
 export function historyAfterStep(
   before: NodeHistory,
@@ -268,7 +268,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
   return null;
 }
 
-/** Checks that every value that a node considers chosen was accepted by a quorum in that ballot. */
+/** Checks that a node considers a proposal chosen only if a quorum has accepted its value in its ballot. */
 function checkChosenMeansQuorum(
   { configuration, ballotText }: PropertyContext,
   nodes: readonly HistoryOfNode[],
