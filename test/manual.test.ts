@@ -80,7 +80,7 @@ test('the manual lists the presets, keys and figures that there are', async () =
   }
 });
 
-/** Returns the links of a page whose target file or heading does not exist in the project. */
+/** Returns a page's broken links: those whose target file or heading does not exist in the project. */
 function brokenLinks(page: string, text: string): string[] {
   const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
   return links.filter((link) => {

@@ -1,6 +1,6 @@
 /**
  * Counts latencies in buckets, so that computing a percentile takes constant time. Each power of two is divided into
- * 2 ** `subBucketBits` buckets. By default, a percentile is at most an eighth too high.
+ * 2 ** `subBucketBits` buckets. By default, a percentile is overestimated by at most 12.5%.
  */
 export class LatencyHistogram {
   readonly #counts: Uint32Array;

@@ -73,7 +73,8 @@ export class LearnedValuesFold implements LearnedValuesView {
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
      * Whether clients exit on their own after their last value, as the students' programs do. A client's unacknowledged
-     * values normally count as abandoned on any exit. With this flag, they do only if the client was stopped or killed.
+     * values normally count as abandoned on any exit. With this flag, they count as abandoned only if the client was
+     * stopped or killed.
      */
     private readonly mayEnd = false,
   ) {

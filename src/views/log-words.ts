@@ -1,4 +1,4 @@
-/** Timers, disk records and effects of a replicated log in a few words. */
+/** Short descriptions of the timers, disk records and effects of a replicated log. */
 import type { BallotFormatter, NodeId, Proposal, Slot } from '../paxos/ballot.js';
 import {
   type Effect,
@@ -31,7 +31,7 @@ export function formatBatch(batch: string, word: (command: Command) => string): 
   return more > 0 ? `${shown} and ${more} more` : shown;
 }
 
-/** Shortens an operation: removes padding, shortens disk ids, and cuts the rest. */
+/** Shortens an operation: removes padding, shortens disk ids, and truncates the result if it is still too long. */
 export function shortOperation(operation: string): string {
   const bare = operation.replace(/[. ]{4,}$/, '…').replace(/:([0-9a-f]{4})[0-9a-f]{12}\b/g, ':$1…');
   return bare.length <= shownOperationLengthMax ? bare : `${bare.slice(0, shownOperationLengthMax - 1)}…`;

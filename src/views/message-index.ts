@@ -33,8 +33,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // A step's messages get consecutive ids from `first`, and `key.part` is the position within the step. So an id
-    // above `first + key.part` means that the trace contains the step twice. The index then points to the second copy.
+    // A step's messages get consecutive ids, so this one should have the id `first + key.part`. A higher id means that
+    // the trace contains the step twice. The index then points to the second copy.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -89,8 +89,8 @@ export type HeldMessageCopy = {
 };
 
 /**
- * Maximum number of held copies that are tracked. No cluster holds that many. The limit matters only if the trace lacks
- * the records of many releases.
+ * Maximum number of tracked message copies that a fault rule holds back. No cluster holds that many. The limit matters
+ * only if many messages were released and the trace does not show it.
  */
 const heldCopiesMax = 20_000;
 
@@ -125,7 +125,7 @@ export class HeldMessageView {
     return this.#placeOf(node, key) >= 0;
   }
 
-  /** Adds the content to the held copies of a message when the step that sent it is reported. */
+  /** Fills in the content of a message's held copies. Called when the sender's step is reported. */
   attachMessage(node: NodeId, key: MessageKey, message: Message): void {
     for (const copy of this.copies) if (copy.node === node && isSameMessageKey(copy.key, key)) copy.message = message;
   }

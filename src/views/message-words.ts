@@ -61,10 +61,7 @@ export function parseMessageType(word: string, protocol: Protocol): PaxosMessage
 export const messageNamesIn = (protocol: Protocol): readonly string[] =>
   messageTypes.filter((type) => isUsedByProtocol(type, protocol)).map(messageName);
 
-/**
- * Replaces the names of messages in a typed text by their types. The names may be in the singular or plural: "hold
- * promises r1".
- */
+/** Replaces message names in user input, such as "hold promises r1", with message types. Plurals are accepted too. */
 export const replaceMessageNames = (text: string, protocol: Protocol): string =>
   text.replace(/[a-z][a-z\d-]*/g, (word) => {
     return parseMessageType(word, protocol) ?? parseMessageType(word.replace(/s$/, ''), protocol) ?? word;
@@ -100,7 +97,7 @@ export const isRoutineMessage = (message: Message): boolean =>
   isRoutineMessageType(message.type) ||
   (message.type === 'acceptor-probe' && (message.configuration === null || message.isActive));
 
-// Texts for the content of a message.
+// Descriptions of a message's content.
 
 /** Describes a message by its usual name, such as "accept 1.r0 slot 3: put a 1". */
 export function messageWords(message: Message, ballotText: BallotFormatter): string {
@@ -152,7 +149,7 @@ export function slotMessageParts(
   message: SlotMessage,
   ballotText: BallotFormatter,
 ): { readonly ballot: string; readonly value: string } {
-  // The answer to a pre-vote says whether there is a leader. Its ballot explains nothing.
+  // A pre-vote reply only says whether there is a leader, so its ballot is not worth showing.
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
   return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
 }
@@ -257,7 +254,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;
 }
 
-/** Rewords the part of a datagram that this version does not know, such as "datagrams 3" or "message 41". */
+/** Rewords an unknown datagram format ("datagrams 3") or an unknown message type ("message 41"). */
 const unknownPartWords = (found: string): string =>
   found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');
 

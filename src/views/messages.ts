@@ -49,7 +49,7 @@ export type MessageView = {
   readonly state: MessageState;
   /** The time at which the message arrived, was lost or was refused; null while it is in flight. */
   readonly endedAtMs: number | null;
-  /** The reason why the message was refused, rejected or too late, or the length of its delay; else empty. */
+  /** For a refused, rejected or late message, the reason. For a delayed message, the delay. Otherwise empty. */
   readonly stateDetail: string;
   /** The number of the record that set `state`. The first record is 1. */
   readonly stateEvent: number;
@@ -94,9 +94,7 @@ class MessageFold implements MessagesView {
   private held = new HeldMessageView();
   private nextId = 0;
   private event = 0;
-  /**
-   * The index of the messages. A fork creates its index only when it processes a record, since most forks process none.
-   */
+  /** The message index. A fork (copy) of this view builds it lazily, since most forks never process a record. */
   private index: MessageIndex<TrackedMessage> | null = null;
   /** The fates of messages whose send is not reported yet, by message key. */
   private readonly earlyOutcomes = new Map<string, MessageOutcome[]>();
@@ -320,7 +318,7 @@ class LateLogMessages {
   }
 }
 
-/** Returns the leader's ballot to which an acceptor replies. The result is null for other messages. */
+/** Returns the ballot that an acceptor's reply refers to, or null for other messages. */
 function answeredLogBallot(message: Message): Ballot | null {
   const isAnswer =
     message.type === 'slot-promise' ||

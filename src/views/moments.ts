@@ -24,10 +24,10 @@ export function momentExamplesOf(records: Iterable<TraceRecord>): string {
 }
 
 /**
- * Returns the number of the event that `moment` describes (from 1), or null.
+ * Returns the 1-based number of the event that `moment` describes, or null.
  * - "2.0s" finds the last event up to that time.
  * - "slot 7" finds the event that chose the value of that slot.
- * - Other text, such as the ballot "1.p2", finds the first event with these words after the event number `after`.
+ * - Other text, such as the ballot "1.p2", is searched for in the events that follow event number `after`.
  */
 export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0): number | null {
   const [, digits, unit] = /^(\d+(?:\.\d+)?) ?(ms|s)$/.exec(moment) ?? [];

@@ -150,16 +150,14 @@ export function logRoleText(node: NodeView, facts: ShownRun): string {
   return node.isLeader && standing === 'member' ? 'leader' : standing;
 }
 
-/**
- * Returns the number of slots that the replica is behind. The text is empty if the replica has all slots, or is down.
- */
+/** Returns how many slots the replica is behind, as text. It is empty if the replica is up to date or down. */
 function lagText(node: NodeView, facts: ShownRun): string {
   if (node.replica === null || !isAlive(node)) return '';
   const lag = slotsBehind(node.replica, logViewOf(facts));
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/** This limit is longer than any row, since the table itself cuts an answer to fit. */
+/** Deliberately longer than any row: the table itself truncates an answer to fit. */
 const answerLengthMax = 400;
 
 /** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
@@ -188,7 +186,8 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // A member shows its slot numbers instead of its role: the leader already has a mark, and "member" says little.
+  // A member shows its slot numbers. Its role would add nothing: the leader has its own mark, and the rest are just
+  // "member".
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
@@ -234,7 +233,7 @@ function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
 }
 
-/** Returns the node's number of values: for a client, those it was given to submit; for a learner, those it printed. */
+/** Returns, as text, how many values a client was given to submit, or how many a learner has printed. */
 export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
   const given = cluster.nodes.get(node)?.client?.invokedOperations;
   if (given !== undefined) return `${formatThousands(given)} given`;
@@ -242,7 +241,7 @@ export function valueCountText({ node }: NodeView, { cluster }: ShownRun): strin
   return learned === 0 ? '' : `${formatThousands(learned)} learned`;
 }
 
-/** Returns the text of a small cell. For learners and clients it is the number of values. */
+/** Returns the text of a node's small cell. Clients and learners show how many values they submitted or learned. */
 function courseCellText(node: NodeView, { cluster }: ShownRun): string {
   if (node.client !== null) return formatThousands(node.client.invokedOperations);
   return node.roles.includes('learner')

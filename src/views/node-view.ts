@@ -27,7 +27,7 @@ export type NodeView = {
   readonly roles: readonly Role[];
   /** Whether the node has received its role or a START message in this incarnation. */
   readonly hasAssignedRole: boolean;
-  /** The token of the ring election that the node has sent last in this incarnation, or null. */
+  /** The last ring-election token that the node sent in this incarnation, or null. */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -55,18 +55,18 @@ export type NodeView = {
   readonly lossRatio: number;
   /** Says how the process ended; null while it runs. */
   readonly exitReason: string | null;
-  /** The faults within the node that are in force. */
+  /** The node's currently active faults. */
   readonly nodeFaults: NodeFaults;
   /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
   readonly mustAbstain: boolean;
   /**
-   * The state of a replica of a log, or of a proposer, acceptor or learner in an atomic broadcast. Null for all other
-   * nodes. If it is not null, `ballot` is the ballot at which the node leads, campaigns or follows.
+   * Set for log replicas, and for the proposers, acceptors and learners of an atomic broadcast; otherwise null. If it
+   * is not null, `ballot` is the ballot at which the node leads, campaigns or follows.
    */
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */
   readonly client: LogClientView | null;
-  /** The state of a hosted program, or of a client that has sent a request to one; null for all other nodes. */
+  /** Set for a hosted program, and for a client that has sent it a request; otherwise null. */
   readonly hostedNode: HostedNodeView | null;
   /** Timers that the node has set. waits.ts decides which timers matter. */
   readonly waits: readonly Wait[];
@@ -86,7 +86,7 @@ export type HostedNodeView = {
   /** Number of client requests to this node since the start of the run. A restart does not reset it. */
   readonly requestCount: number;
   readonly answeredCount: number;
-  /** The latest line that the program logged. A line on standard output counts too, if it is not a message. */
+  /** The latest line that the program logged: any line on stderr, or a line on stdout that is not a message. */
   readonly lastPrintedLine: string;
   /** The node to which a client sent its latest request. */
   readonly lastAskedNode: NodeId | null;

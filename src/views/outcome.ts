@@ -138,9 +138,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// Split-brain danger in an atomic broadcast: acceptors that have not stored the configuration, for example because they
-// lost their disks, must stay fewer than a quorum. Otherwise they could start a second, independent broadcast and
-// decide other values.
+// Split-brain danger in an atomic broadcast: acceptors without the configuration must never make up a quorum, or they
+// could start a second, independent broadcast and decide other values. Losing its disk puts an acceptor in this state.
 
 /**
  * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
@@ -151,7 +150,7 @@ export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   return unconfigured === null ? null : Math.max(0, phase1QuorumSize(cluster) - 1 - unconfigured.size);
 }
 
-/** Whether restarting this acceptor with an empty disk would let a quorum start a second, independent broadcast. */
+/** Whether restarting this acceptor with an empty disk would risk a split brain, as described above. */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
   return unconfigured !== null && unconfigured.add(node).size >= phase1QuorumSize(cluster);
@@ -159,7 +158,7 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
-/** Returns the acceptors, out of all ids up to `acceptorsMax`, that have not stored the latest configuration. */
+/** Returns the acceptors that have not stored the latest configuration. Checks all ids up to `acceptorsMax`. */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;
   const configuration = logView === null ? null : currentConfiguration(logView);

@@ -1,10 +1,10 @@
 /**
- * Plain wording for texts of the protocol code that are data, and so must never change: the results of the state
- * machine, which all replicas must compute alike, and the reasons for ignoring a message, which a replay compares with
- * the recording. A text that is not listed here is shown as it is.
+ * Plain wording for two kinds of text that the protocol code must never change. Results of the state machine must be
+ * the same on all replicas. Reasons for ignoring a message must match the recording during a replay. A text that is not
+ * listed here is shown as it is.
  */
 
-/** A pattern for the whole text, and its replacement. No replacement may match a pattern again. */
+/** A pattern for the whole text, and its replacement. Rewording a replacement again must leave it unchanged. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -82,8 +82,8 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops; its disk must not be used again';
 
 /**
- * Scenarios contain these words. Keep the numbers of each reason, and add no quotes: older scenarios are compared by
- * these facts (src/sim/scenario/released-wording.ts).
+ * Scenario files contain these texts. When you reword one, keep its numbers and add no quotes: older scenarios are
+ * matched by the nodes, numbers and quotes in a text (src/sim/scenario/released-wording.ts).
  */
 const ignoredReasons: readonly Rewording[] = [
   [

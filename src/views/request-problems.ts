@@ -61,7 +61,7 @@ function nodesInRequest(request: NetworkRequest) {
 
 // Network faults and planned crashes.
 
-/** Limit for delays, the same as in presets. Even stretched by the slowest pace, it does not overflow a timer. */
+/** Limit for delays, the same as in presets. Even when scaled for the slowest speed, such a delay fits in a timer. */
 const delayLimitMs = 3_600_000;
 
 export const unknownNodeText = (node: NodeId): string => `there is no node ${node} in this cluster`;
@@ -222,7 +222,7 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
-/** For each request, the process states in which it is refused, and why. The reason is shown after the node's label. */
+/** Why each request is refused, by the state of the process. The reason is shown after the node's label. */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {
     starting: 'is running already',

@@ -101,7 +101,7 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /** Number of acknowledged values that not every node has returned in a read yet. The times in `cost` omit them. */
+  /** Number of acknowledged values that some node's reads do not show yet. The times in `cost` omit them. */
   get spreadingCount(): number {
     return this.spreading.size;
   }

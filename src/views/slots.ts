@@ -219,7 +219,7 @@ class SlotsFold implements UpdatableSlotsView {
     const changed = change(known);
     this.slots.set(slot, changed);
     // Only a proposal or a decision moves `last` forward. A new configuration does not, since it is announced long
-    // before the replicated log reaches its first slot.
+    // before the slot at which it takes effect.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

@@ -7,7 +7,7 @@ import { requestSendsMax } from '../paxos/single/timing.js';
 import type { StepRecord } from '../schema/trace.js';
 import { type ClusterView, membershipStatusOf, type NodeView, type Wait } from './node-view.js';
 
-/** Effects that show that the awaited answer arrived. The timer still fires later, but the node ignores it. */
+/** Effects that mean the awaited answer has arrived. The wait's timer still fires later, but the node ignores it. */
 const answerEffects: ReadonlySet<Effect['type']> = new Set<Effect['type']>([
   ...(['propose', 'preempted', 'chosen', 'decide', 'respond'] as const),
   ...(['adopted', 'leader-changed', 'configured'] as const),
@@ -36,7 +36,7 @@ export function waitsAfterStep(
   return waits;
 }
 
-/** Returns the waits after a change of pace at `atMs`. The rest of each wait becomes `ratio` times as long. */
+/** Rescales the pending timers after a speed change at `atMs`. Each remaining time is multiplied by `ratio`. */
 export const stretchWaits = (waits: readonly Wait[], atMs: number, ratio: number): readonly Wait[] =>
   waits.map((wait) => ({ ...wait, setAtMs: atMs - (atMs - wait.setAtMs) * ratio }));
 
@@ -48,8 +48,8 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
 
 /**
- * Whether the timer is a periodic resend. A tick resends only messages that were already sent at the previous tick. So
- * a new message may wait two ticks for its first resend.
+ * Whether the timer is a periodic resend. A tick resends only messages that were sent before the previous tick. So a
+ * new message may wait two ticks for its first resend.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
@@ -152,8 +152,8 @@ export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
 /**
- * Returns a text such as "retries in 6 s". If that is too long, returns "retry 6s" or "wait 12s". "asks in 6 s" shrinks
- * to "in 6 s" instead, since a client's table row goes on with its value: "in 6 s  asks 55".
+ * Returns a text such as "retries in 6 s", shortened to "retry 6s" or "wait 12s" if it does not fit. The short form of
+ * "asks in 6 s" is "in 6 s", because the client's table row already shows "asks" and the value right after it.
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];

@@ -17,10 +17,10 @@ export type SearchResult<Item> = {
 };
 
 /**
- * Finds the items that share words with the query. A rare word counts more than a frequent one, and a word in a title
- * four times as much as in the text. Titles in nearly the same words as the query come first. Endings are ignored, and
- * synonyms count as equal: "follower died" finds "replica crashes". The last word may be incomplete, since the search
- * runs while the user types.
+ * Finds the items that share words with the query. Rare words count more than frequent ones, and a match in the title
+ * counts four times. A title that nearly equals the query comes first. Endings are ignored, and synonyms count as
+ * equal: "follower died" finds "replica crashes". The last word may be incomplete, since the search runs while the user
+ * types.
  */
 export function searchByWords<Item extends object>(
   items: readonly Item[],
@@ -56,7 +56,7 @@ export function searchByWords<Item extends object>(
   return { items: found, fits: best.share >= fittingShareMin };
 }
 
-/** Minimum share of the query that an item must match. Items below it match only filler words such as "what". */
+/** Minimum share of the query that an item must match. Less means that only words such as "what" match. */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
 const scoreShareMin = 0.3;
@@ -73,7 +73,7 @@ function createWeights(indexed: readonly IndexedText[]): (stem: string) => numbe
     emptyWords.has(stem) ? emptyWordWeight : Math.log((indexed.length + 1) / ((counts.get(stem) ?? 0) + 1)) + 0.1;
 }
 
-/** Words such as "what" only decide the order of items that match equally well otherwise. */
+/** Filler words such as "what" only break ties. */
 const emptyWordWeight = 0.05;
 
 type IndexedText = {

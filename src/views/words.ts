@@ -33,7 +33,7 @@ export const formatQuantity = (count: number, noun: string): string => `${count}
 export const formatCount = (count: number, noun: string): string =>
   `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Says why a leader does not propose a change of the members yet. The leader is the subject, and is left out. */
+/** Says why a leader does not propose a change of the members yet. The text omits the leader's name. */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
   const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
@@ -42,7 +42,7 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
 
 /**
  * Says why a membership change is not complete. The nodes in `lacking` do not have the whole replicated log yet. Until
- * they do, the nodes in `leaving` must keep running. The leader is the subject, and is left out.
+ * they do, the nodes in `leaving` must keep running. The text omits the leader's name.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;

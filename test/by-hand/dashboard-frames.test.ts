@@ -1,4 +1,4 @@
-/** A node that was started by hand checks the frames of its dashboard, which may be of another version. */
+/** A node that was started by hand validates the data from its dashboard, which may run another version. */
 import { expect, test } from 'vitest';
 import { parseDashboardFrame } from '../../src/by-hand/dashboard-frames.js';
 import { noFault } from '../../src/faults/settings.js';

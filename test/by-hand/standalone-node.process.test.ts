@@ -1,4 +1,4 @@
-/** A node that is started by hand: its port, its disk, and how it answers clients that no file lists. */
+/** A node that is started by hand: its port, its disk, and how it answers clients not in its config file. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * A session on nodes that were started by hand: the requests that it accepts, and those that need the terminal of a
- * node.
+ * A session attached to nodes that were started by hand. It accepts some requests; the others can be carried out only
+ * in the node's own terminal.
  */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -134,7 +134,7 @@ test('a session forwards proposals and injects faults, and the nodes keep runnin
   client.propose('get A', null);
   await seen.untilSome((record) => record.kind === 'fate' && record.node === 0 && record.fate === 'lost');
   await session.close();
-  // The faults end with the session, so the client gets answers again. The next session sees them.
+  // The faults end with the session, so the client gets answers again. The next session sees these answers.
   const next = observe(await sessionOn(place));
   await Promise.all([
     next.untilSome((record) => record.kind === 'process' && record.event.type === 'reporting' && record.subject > 0),

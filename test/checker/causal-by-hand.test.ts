@@ -1,6 +1,6 @@
 /**
- * The causal order of records from nodes that were started by hand. A record waits only for nodes that are connected to
- * the dashboard.
+ * The causal order of records from nodes that were started by hand. A record is held back only for missing records of
+ * nodes connected to the dashboard.
  */
 import { expect, test } from 'vitest';
 import { CausalOrder } from '../../src/checker/causal.js';

@@ -1,10 +1,9 @@
 /**
- * Tests every property at every trace level at which docs/checker.md says that it is checked. Each test changes one
- * fact of a correct recording. The verdict must then be a violation or unknown, and some changes must violate exactly
- * that property.
+ * Tests every property at each trace level that docs/checker.md lists for it. Each test changes one fact of a correct
+ * recording. The verdict must then be a violation or unknown, and some changes must violate exactly that property.
  *
- * Two properties are missing here, since a single fact cannot violate them. bank-total needs an app that creates money,
- * and progress a client that waits (log/judge.test.ts).
+ * Two properties are missing here, since a single fact cannot violate them: `bank-total` needs an app that creates
+ * money, and `progress` needs a client that waits (log/judge.test.ts).
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict.js';
@@ -103,7 +102,7 @@ beforeAll(async () => {
   };
 });
 
-/** The number of seeds that are searched for a fact to change. The rarest fact occurs in one of 10 to 20 seeds. */
+/** How many seeds to try to find the fact to change. The rarest fact occurs in one of 10 to 20 seeds. */
 const seedsMax = 200;
 
 /** Returns the incorrect recordings that result from applying the change to the run. */

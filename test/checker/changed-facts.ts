@@ -1,6 +1,6 @@
 /**
- * Creates incorrect recordings from a correct one by changing one fact. A change selects a fact and returns its
- * replacement. It is applied at places throughout the recording.
+ * Creates incorrect recordings from a correct one, each with one altered fact, such as a sent message. A "change" is a
+ * function that returns the replacement for a matching fact. Each result has the change at a different position.
  */
 import type { Effect, Input, PersistRecord } from '../../src/paxos/effect.js';
 import type { Message } from '../../src/paxos/message.js';
@@ -45,7 +45,7 @@ export function sent<Type extends Message['type']>(
   });
 }
 
-/** Changes records of this type that a node recovered from its disk at a start. */
+/** Alters the records of this type that a restarting node recovered from its disk. */
 export function held<Type extends PersistRecord['type']>(
   type: Type,
   change: (fact: PersistRecord & { type: Type }) => readonly PersistRecord[] | null,
@@ -76,7 +76,7 @@ export function wrongRuns(
   return spread(versions, most).map(({ at, record }) => records.with(at, record));
 }
 
-/** Like `wrongRuns`, for trace level `decisions`. */
+/** Returns incorrect recordings at trace level `decisions`, as `wrongRuns` does at level `steps`. */
 export function wrongFacts(
   records: readonly TraceRecord[],
   change: FactChange,

@@ -1,6 +1,4 @@
-/**
- * The clock of each process, as its records name it. A recording without a named clock is assumed to have a common one.
- */
+/** Which clock each process uses, according to its records. If a recording names no clock, all processes share one. */
 import { describe, expect, test } from 'vitest';
 import { Clocks } from '../../src/checker/clocks.js';
 import type { Message } from '../../src/paxos/message.js';
@@ -34,7 +32,7 @@ test('a connected node has the clock that it reported; without one, its times ca
   }
   expect(clocks.clockOf(a2, 1)).toEqual({ name: 'c', isMonotonic: true });
   expect(clocks.clockOf(a3, 1)).toMatchObject({ isMonotonic: false });
-  // A second node without a named clock may be on a third host.
+  // Neither a3 nor a4 names its clock, so they may be on different hosts.
   for (const record of new TraceScript().process(a4, found).records.slice(1)) clocks.fold(record);
   expect(clocks.clockOf(a4, 1).name).not.toBe(clocks.clockOf(a3, 1).name);
   expect(clocks.msBetween({ ...at, node: a2 }, { ...at, node: a3 })).toBe(null);

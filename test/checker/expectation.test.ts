@@ -1,4 +1,4 @@
-/** The expectations `decided` and `undecided` of a preset: when they are open, hold or fail. */
+/** The expectations `decided` and `undecided` of a preset: when each is still open, met or failed. */
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { createExpectation } from '../../src/checker/expectation.js';

@@ -1,6 +1,6 @@
 /**
- * Creates other orders in which a hub could receive the same records. The records of each node keep their order, and an
- * exit comes after all records of its node.
+ * Creates other orders in which the same records could arrive from the nodes. Each node's records keep their order, and
+ * the record of its exit comes after all of them.
  */
 import type { TraceRecord } from '../../src/schema/trace.js';
 

@@ -1,6 +1,6 @@
 /**
- * A killed process does not send its last reports. A correct run must not be judged as a violation because of them.
- * This is tested for logs, also if clients are served through another replica, for broadcasts, and for hosted programs.
+ * A killed process does not send its last reports. Their absence must not make a correct run look like a violation. The
+ * tests cover logs (including requests forwarded by another replica), broadcasts and hosted programs.
  */
 import { describe, expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
@@ -26,7 +26,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** Removes random numbers of last records of exited nodes, and checks the rest in time order and interleaved. */
+/** Cuts a random tail off the records of each exited node. Checks the rest, both in time order and reordered. */
 function expectNoAlarm(records: readonly TraceRecord[], seed: number): void {
   for (let attempt = 0; attempt < 4; attempt++) {
     const random = seededRandom(hashNumbers(seed, attempt));

@@ -1,6 +1,6 @@
 /**
- * A table of the properties that each broken version violates, and in how many of a few fixed seeds (quirks.txt). It
- * shows if a part of the checker finds nothing any longer, even if another part still finds the bug.
+ * Keeps a table (quirks.txt) of the properties that each broken version violates, counted over a few fixed seeds. The
+ * table reveals when one part of the checker stops working, even if another part still finds the bug.
  *
  * Any change of the protocol code changes some schedules. So a line counts as unchanged unless a property appears in
  * all seeds or disappears from all of them. `-u` rewrites the table.
@@ -50,7 +50,7 @@ test('each quirk breaks what it broke before', async () => {
   const known = stored();
   const lines = allBrokenVersions.map((brokenVersion) => {
     const line = known.get(brokenVersion.name);
-    // A version that violated nothing in these seeds cannot lose a finding, so only the long run repeats it.
+    // A version that violated nothing in these seeds has no violation to lose. Only PAXOS_TUI_LONG reruns it.
     if (!isLong && line === `${brokenVersion.name}: nothing`) return line;
     const broken = brokenBy(brokenVersion);
     return line !== undefined && isAlike(line, broken) ? line : lineOf(brokenVersion.name, broken);

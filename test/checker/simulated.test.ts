@@ -1,6 +1,6 @@
 /**
  * The checker on simulated runs with all kinds of faults. It finds no violation in correct runs, in any order of the
- * records, and finds those of broken nodes.
+ * records, and it catches broken nodes.
  */
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -36,7 +36,7 @@ function simulate(name: string, seed: number, make = createMachine): TraceRecord
   return records;
 }
 
-/** This reason is expected if kills lost both the client's record of a submission and the proposer's record. */
+/** This reason is expected if both the client and the proposer were killed before reporting a submission. */
 const isLostWithBoth = /^the recording does not show which client submitted /;
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {

@@ -1,6 +1,6 @@
 /**
- * Writes traces for tests, one step for each call, of correct and of broken nodes. Sequence numbers and message keys
- * are added automatically.
+ * Builds test traces of correct or broken nodes. Each call adds one step. Sequence numbers and message keys are added
+ * automatically.
  */
 import { type Ballot, type Decree, decreeNumber, type NodeId, nodeId, type Proposal } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/configuration.js';
@@ -144,7 +144,7 @@ export class TraceScript {
     return this.step(node, { type: 'timer', timer: { type: 'start-query', attempt: 0 } }, effects, null);
   }
 
-  /** Adds a step in which `node` receives the first message that the step `sender` sent to it. */
+  /** Adds a step in which `node` receives a message: the first one addressed to it in the step `sender`. */
   hears(node: NodeId, sender: StepRecord, ...effects: Effect[]): StepRecord {
     const { key, message } = messageTo(node, sender);
     return this.step(node, { type: 'message', from: sender.node, message }, effects, key);

@@ -1,4 +1,7 @@
-/** A table of single changes to facts, with the property that each one violates. changed-facts.ts applies them. */
+/**
+ * Ways to falsify one fact of a recording, such as a vote, and the property that each violates. changed-facts.ts
+ * applies them.
+ */
 import type { PropertyName } from '../../src/checker/verdict.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { compareBallots } from '../../src/paxos/ballot.js';
@@ -10,7 +13,7 @@ import { effect, type FactChange, held, sent, type StepChange, written } from '.
 import { slot } from './log/log-script.js';
 import { b } from './trace-script.js';
 
-/** A run "in trouble" is the first random schedule that contains a fact to which the change applies. */
+/** A run "in trouble" has random faults. It uses the first seed that produces the fact that the test falsifies. */
 export type RunName = PlainRunName | 'decrees in trouble' | 'replicas in trouble' | 'groups in trouble';
 
 export type PlainRunName =
@@ -39,7 +42,7 @@ export const snapshotEvery = 3;
 const [low, high] = [b('0.0'), b('99.1')];
 const other = formatCommand({ session: 1, sequence: 1, acknowledgedUpTo: 0, operation: 'put a 9' });
 const otherDigest = digestOfText(other);
-/** Selects early slots. Omitting a replica's last slot is no violation, since the replica may just be behind. */
+/** Selects slots before a replica's last one. Omitting the last is no violation: the replica may just be behind. */
 const isEarly = (at: number): boolean => at < 3;
 const withOtherDisk = (configuration: MemberConfiguration): MemberConfiguration => ({
   ...configuration,
@@ -113,7 +116,7 @@ export const wrongDecrees: readonly Wrong<StepChange>[] = [
   ),
 ];
 
-/** Changes that apply to both replicated logs and atomic broadcasts. */
+/** Falsifications that apply to both replicated logs and atomic broadcasts. */
 const wrongSlots = (run: RunName, trouble: RunName): readonly Wrong<StepChange>[] => {
   const log = wrong<StepChange>(run);
   return [
@@ -332,7 +335,7 @@ const ofType =
   (fact, record) =>
     fact.type === type ? change(fact as ProtocolEvent & { type: Type }, record) : null;
 
-/** A start record repeats the votes on the disk. This trace level does not check whether they were kept. */
+/** A start record repeats the votes on the disk. At trace level `decisions`, lost votes are not detected. */
 const isStart = ({ facts }: ProtocolEventsRecord): boolean => facts.some(({ type }) => type === 'booted');
 
 const wrongSlotFacts = (run: RunName, needsVotes: RunName): readonly Wrong<FactChange>[] => {

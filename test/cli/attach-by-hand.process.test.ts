@@ -69,7 +69,7 @@ const recordsOf = (watcher: Program): readonly TraceRecord[] =>
     .slice(0, -1)
     .map((line) => toCurrentRecord(JSON.parse(line)));
 
-/** Matches the line of a process event in the trace, which uses the released names of events. */
+/** Matches the line of a process event. Traces keep the event names of the first release, such as `found`. */
 const eventOf = (node: number, incarnation: number, event: 'found' | 'unheard', rest = ''): RegExp =>
   new RegExp(`"subject":${node},"subjectIncarnation":${incarnation},"event":\\{"type":"${event}"${rest}`);
 

@@ -1,4 +1,4 @@
-/** `paxos-tui check --course`: the built program checks files of any origin. */
+/** `paxos-tui check --course`: the built program checks the output files of any implementation. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

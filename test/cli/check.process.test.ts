@@ -139,7 +139,7 @@ describe('a recording', () => {
 
 describe('a recording with one harmless fact changed', () => {
   const file = path.join(folder, 'changed.ndjson');
-  /** Increases the delay of one timer. If `named`, the recording keeps the id of the code that wrote it. */
+  /** Increases the delay of one timer. If `named`, the recording keeps its original code id. */
   async function change(named: boolean): Promise<void> {
     await run('sim', 'run3', '--seed', '2', '--record', file);
     const records = readFileSync(file, 'utf8').trimEnd().split('\n');

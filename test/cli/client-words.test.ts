@@ -1,4 +1,4 @@
-/** Messages of a client in a terminal about lines that it does not send. */
+/** What an interactive client prints when it does not send a typed line. */
 import { expect, test } from 'vitest';
 import { commandProblem } from '../../src/cli/by-hand/client-words.js';
 

@@ -102,7 +102,7 @@ test('a client executes piped lines in order, and prints their results', async (
   ]);
 });
 
-/** Flags of the older message log program, in which -1 means "none". */
+/** Flags kept for compatibility with an older message-log program. -1 means "none". */
 const flagsOfOld = ['--msg_loss', '-1', '--skip_slot', '-1'];
 
 test('a chat client continues after the leader is killed, and the history has its lines as typed', async () => {

@@ -1,4 +1,4 @@
-/** The messages on standard error of a course program whose requests get no answer. */
+/** What a course program prints to stderr when its requests get no answer. */
 import { expect, test } from 'vitest';
 import { createCourseLog } from '../../src/cli/course/course.js';
 import { nodeInGroup } from '../../src/paxos/groups.js';

@@ -1,6 +1,6 @@
 /**
- * Starts the course's programs as its harness does: from a copy of the folder, through the scripts, with one common
- * configuration file.
+ * Starts the course's programs as its test harness does: through the shell scripts in a copy of course/, with one
+ * shared configuration file.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

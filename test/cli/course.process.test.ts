@@ -1,4 +1,4 @@
-/** The roles of the course. Each is a separate program in a copy of the folder. */
+/** The Paxos roles as the course requires them: separate programs, run from a copy of course/. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, watch, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -76,7 +76,7 @@ describe('the exit of one process does not affect the others', () => {
     first.kill('SIGKILL');
     await first.exit;
     const whole = readFileSync(out, 'latin1');
-    writeFileSync(out, whole.slice(0, -2), 'latin1'); // As if it had been killed within a line.
+    writeFileSync(out, whole.slice(0, -2), 'latin1'); // As if killed in the middle of a line.
     const second = course.start('learner', 1, '--out', out);
     client.write(many(300, 5));
     await reference.lines(600);

@@ -3,7 +3,7 @@
  * with at least 2,000 events and many decrees for each seed. All properties are checked after every event, and there
  * must be a decision after the faults.
  *
- * The runs use the threads of the program, which are warmed up once for all seeds.
+ * The runs use paxos-tui's own worker threads, which are warmed up once for all seeds.
  */
 import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -20,8 +20,8 @@ const eventsOfSeedMin = 2_000;
 const repeatEvery = 50;
 
 /**
- * The clusters, which the seeds use in turn. run2 is the largest, with eight clients, so it is used less often. There
- * are 19, so that the seeds that are run twice (see `repeatEvery`) use all of them.
+ * The clusters, which the seeds use in turn. run2 is the largest, with eight clients, so it is used less often. The
+ * list has 19 entries, which is coprime to `repeatEvery`, so the seeds that are run twice cover every entry.
  */
 const shapes = [
   ...['run acceptors=3', 'run3 acceptors=5', 'run3 acceptors=7', 'duel acceptors=3', 'duel acceptors=5'],

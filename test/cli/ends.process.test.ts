@@ -32,7 +32,7 @@ describe('the exit code says how the run ended', () => {
       'expect.within=1s',
     );
     expect(code).toBe(3);
-    // On a busy machine, the run may not have reached START or the crashes, so there is no obstacle yet.
+    // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why = '(why: (a2, a3 and a4 are down|there is no leader yet|no reason was found)|seed )';
     expect(stdout).toMatch(new RegExp(`^the expectation does not hold: .* after 1 s\\n${why}`, 'm'));
   });
@@ -87,7 +87,8 @@ describe('the exit code says how the run ended', () => {
       await program.untilSpawned(1 + Math.floor(Math.random() * 7));
       program.kill('SIGKILL');
       expect(await program.exit).toMatchObject({ signal: 'SIGKILL' });
-      // A worker that is not yet registered with the guard notices the kill by itself once it has started.
+      // The guard process cleans up only registered workers. Any other worker notices the kill by itself after
+      // starting.
       await program.nothingLeft();
     }
   });
@@ -149,7 +150,7 @@ describe('recordings', () => {
     writeFileSync(cut, text.slice(0, Math.floor(text.length * 0.9)));
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
-    expect([0, 4]).toContain(code); // It depends on timing whether all had learned the decision by then.
+    expect([0, 4]).toContain(code); // Depending on timing, some nodes may not know the decision yet.
     expect(stdout).toMatch(/^the expectation (?:held|could not be checked): /m);
   });
 
@@ -197,7 +198,7 @@ describe('recordings', () => {
   }
 });
 
-/** The learner of run3 claims to have learned another value than the clients. */
+/** The learner of run3 claims to have learned a different value than the clients did. */
 function withOtherDecision(record: TraceRecord): TraceRecord {
   if (record.kind !== 'step' || record.node !== 4) return record;
   const effects = record.effects.map((effect) =>

@@ -1,4 +1,4 @@
-/** The report on many submissions for teachers: on the screen, as a spreadsheet, and as a JUnit report. */
+/** The teacher's report on many submissions: on the screen, as a spreadsheet, and as a JUnit report. */
 import { expect, test } from 'vitest';
 import {
   gradesCsv,

@@ -1,4 +1,4 @@
-/** Selects the attempt of a test that counts, on idle machines and on busy ones. */
+/** Which attempt decides the result of a graded test, on idle machines and on busy ones. */
 import { expect, test } from 'vitest';
 import type { Attempt } from '../../src/cli/grade/attempt.js';
 import { runWithRetries } from '../../src/cli/grade/grade.js';
@@ -14,9 +14,11 @@ const attemptOf = (told: Told): Attempt => ({
 });
 
 /**
- * Grades a fake program whose result is `busy` on a busy machine and `calm` on an idle one. `load` has one character
- * per run: `#` for busy, `.` for idle. `calms` says whether waiting for an idle machine succeeds. A test has two
- * attempts. Returns the state that counts, and the attempt number of each run.
+ * Grades a fake program on one test with two attempts. An attempt may be run more than once. Returns the final result,
+ * and the attempt number of each run.
+ * - `busy` and `calm`: the program's result on a busy machine and on an idle one.
+ * - `load`: one character per run, `#` for busy and `.` for idle.
+ * - `calms`: whether waiting for an idle machine succeeds.
  */
 async function graded(
   { busy, calm }: { readonly busy: Told; readonly calm: Told },

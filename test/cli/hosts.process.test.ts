@@ -204,8 +204,8 @@ test('host names that cannot be resolved are reported in one sentence', async ()
 });
 
 /**
- * A fake ssh. Each host is a folder, and its commands run on this machine with a loopback address of their own. Like
- * ssh, it reads all of its standard input.
+ * A fake ssh that runs commands on this machine. Each host is a folder with its own loopback address. Like real ssh,
+ * the script reads all of stdin.
  */
 const remoteShell = `#!/bin/sh
 host=$1; shift; mkdir -p "$HOSTS/$host" && cd "$HOSTS/$host" && cat > input && exec sh -c "$*" < input`;

@@ -1,4 +1,4 @@
-/** The output of a course learner: continuing a file given with `--out`, and writing to standard output. */
+/** The output of the course's learner program: appending to the `--out` file, and writing to stdout. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

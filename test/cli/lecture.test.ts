@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const lectures = readdirSync(installation.lecturesFolder).map((file) => path.basename(file, '.txt'));
 
-/** The events that the figures must show, since the texts of their steps are about them. */
+/** For each lecture step, the events that its text discusses. The step's figure must show these events. */
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {

@@ -1,5 +1,5 @@
 /**
- * The replicated log under random faults, in a thousand runs. They use small copies of every preset of a log in turn,
+ * The replicated log under random faults, in a thousand runs. The runs cycle through small copies of all log presets,
  * with kills, wiped disks, pauses, partitions and membership changes under load. All properties are checked. After the
  * faults every client must have its answers, and every replica the same history.
  */
@@ -15,12 +15,12 @@ import { presetNamed, presetsFolder } from '../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 const seeds = isLong ? 50_000 : 1_000;
-/** Every seed has at least one period of faults and the recovery from it. The average seed is 50% longer. */
+/** Every seed has at least one period of faults and a recovery. The average must be 50% above this minimum. */
 const eventsOfSeedMin = 600;
 const eventsMin = 900 * seeds;
 /** Minimum number of decided slots, summed over all seeds. */
 const slotsMin = 10 * seeds;
-/** Number of seeds for each preset at full size. */
+/** Number of seeds for each full-size preset. */
 const seedsOfFullSize = 20;
 const repeatEvery = 53;
 /** Coverage goals that only about one seed in two thousand reaches. */

@@ -1,5 +1,5 @@
 /**
- * The built program with several releases of Node.js. Each one starts after another one has written its code cache.
+ * The built program with several releases of Node.js. Each release finds a code cache left by a different release.
  * Node.js comes from the npm registry.
  */
 import { execFileSync } from 'node:child_process';

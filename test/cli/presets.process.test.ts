@@ -1,4 +1,4 @@
-/** The behaviour that the single-decree presets demonstrate, and runs from users' own files, with real processes. */
+/** Tests with real processes: what each single-decree preset demonstrates, and clusters started from users' files. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -46,8 +46,8 @@ function crashesIn(stdout: string): number[] {
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 
 describe('the presets show what they teach', () => {
-  // The number of pre-emptions depends on the machine, so only the simulator counts them. With a delay of 600 ms, an
-  // accept is overtaken on any machine.
+  // The number of pre-emptions depends on the machine, so only the simulator tests check it. A delay of 600 ms ensures
+  // at least one on any machine: the rival's prepare overtakes an accept.
   test.each(isLong ? ['full', 'fast', 'normal'] : ['full'])(
     'duel at pace %s: a proposer starts a new ballot only after it was pre-empted, and one value is decided',
     async (pace) => {
@@ -64,7 +64,7 @@ describe('the presets show what they teach', () => {
   );
 
   test('minority: nothing is decided, and the output explains why', async () => {
-    const seconds = isLong ? 5 : 2; // The preset's own duration, or a few of the clients' longest timeouts.
+    const seconds = isLong ? 5 : 2; // The preset's own duration, or enough for a few client timeouts.
     const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
     expect(code).toBe(0);
     expect(stdout).toContain(`\nthe expectation held: nothing was decided for ${seconds} s, as expected\n`);
@@ -74,8 +74,8 @@ describe('the presets show what they teach', () => {
   test('crash-phase-1: a value is decided after a client of the crashed proposer fails over', async () => {
     const { code, stdout } = await run('crash-phase-1', '--json');
     expect(code).toBe(0);
-    // An acceptor crashes only when a prepare reaches it, and the value may be decided before that. So only the
-    // simulator counts the crashes.
+    // An acceptor crashes only when a prepare reaches it, and the value may be decided before that. So the number of
+    // crashes varies here, and only the simulator tests check it.
     expect(crashesIn(stdout)).toContain(1);
     expect([1, 3, 4]).toEqual(expect.arrayContaining(crashesIn(stdout)));
     const promised = recordsOf(stdout).flatMap((record) =>

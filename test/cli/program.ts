@@ -1,6 +1,6 @@
 /**
- * Runs the built program as a child process with a separate temporary folder. The folder also identifies all processes
- * that the program starts.
+ * Runs the built program as a child process with a separate temporary folder. Its descendants inherit the folder's path
+ * in their environment, which lets tests find them.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -12,7 +12,10 @@ import { toCurrentRecord } from '../../src/schema/released-names.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 
-/** Time limit for the cleanup. It is long, since a busy machine may delay the guard. Only a real leak reaches it. */
+/**
+ * Time limit for the cleanup. It is long, since the guard process that cleans up may be slow on a busy machine. Only a
+ * real leak should time out.
+ */
 const leftMs = 60_000;
 
 export const mainPath = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
@@ -30,7 +33,7 @@ export type Program = {
   untilSpawned(count: number): Promise<void>;
   /** Returns the ids of the program's processes that are still running. */
   left(): number[];
-  /** Resolves when all its processes and run folders are gone. Rejects if any remain after a minute. */
+  /** Resolves when the program's processes and run folders are gone. Rejects if any remain after a minute. */
   nothingLeft(): Promise<void>;
 };
 
@@ -136,7 +139,7 @@ export function decisionsOf(records: readonly TraceRecord[]): Map<NodeId, Set<st
   return decisions;
 }
 
-/** Returns the ids of processes with this environment entry. Linux lets a user read that of their own processes. */
+/** Returns the ids of processes with this environment entry. On Linux, users can inspect their own processes. */
 export function processesWith(variable: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

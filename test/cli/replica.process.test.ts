@@ -56,7 +56,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
           'which was started with a different config file .*\\n$',
       ),
     );
-    // With empty storage, a replica with another --app starts. The others print why they refuse its datagrams.
+    // A replica with another --app can start if its storage is empty. The others then refuse it and print why.
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
       /^a datagram from \S+ was refused: other cluster; start all replicas and clients with the same config file, --f and --app$/m,

@@ -1,5 +1,5 @@
 /**
- * Runs the command line from the source in this process. It is for commands that answer immediately and start no
+ * Runs a command in the test's own process, without the build. Use it for commands that answer immediately and start no
  * process.
  */
 import { vi } from 'vitest';

@@ -1,5 +1,5 @@
 /**
- * `paxos-tui scenario`: it replays scenarios, compares the results with those in the file, and rewrites them on
+ * `paxos-tui scenario`: it replays scenarios, compares the results with those in the file, and updates the file on
  * request.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * The settings of the replicated log service that users know, with five replicas on as many hosts. Each host is a
- * network namespace. Whatever fails, every message is answered, and all running replicas have the same chat. The test
- * is part of the long run and needs root.
+ * Runs five chat replicas on five hosts (network namespaces), once for each entry of `settings`. Despite the failures,
+ * every message must be answered, and all running replicas must have the same chat. The test needs PAXOS_TUI_LONG=1 and
+ * root.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

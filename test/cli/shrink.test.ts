@@ -1,6 +1,6 @@
 /**
- * `paxos-tui sim --shrink` on a failing seed. The shipped protocol code has none, so the test uses a broken version, in
- * this process.
+ * `paxos-tui sim --shrink` on a failing seed. The real protocol code never fails, so the test runs a broken version,
+ * without a child process.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

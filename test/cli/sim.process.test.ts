@@ -119,7 +119,7 @@ describe('many seeds', () => {
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 run, every property held\n/);
     expect(stdout).toMatch(/^[\d,]+ events, \d+ decrees; each seed ran twice, to check that it gives the same run\n/m);
     expect(stdout).toMatch(/^\d+ of \d+ coverage goals reached/m);
-    // After a line of progress, on a slow machine.
+    // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(/(^|\n)paxos-tui: [\d,]+ events of 4 seeds in [\d.]+ s, [\d,]+ events a second\n$/);
     expect((await run('sim', 'run3', '--seeds', '1..4', '--cores', '1')).stdout).toBe(stdout);
   });
@@ -186,7 +186,7 @@ describe('seeds on many machines', () => {
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });
     expect(readFileSync(file('merged.json'), 'utf8')).toBe(readFileSync(file('whole.json'), 'utf8'));
 
-    // Runs the missing seeds with the command from that message, and merges the new report.
+    // Runs the missing seeds with the command that the output suggested, and merges the new report.
     const filling = [...missing.split(' ').slice(0, -1), file('3-4.json')];
     expect((await run(...filling)).code).toBe(0);
     const filled = await runHere('sim', '--merge', file('3-4.json'), first, ...others.slice(0, 1));

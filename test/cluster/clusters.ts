@@ -1,6 +1,6 @@
 /**
- * Starts clusters for a test file with a worker of its choice. Each cluster is observed from the first record on, and
- * closed after the test.
+ * Starts clusters for a test file, using the worker that the test names. Each cluster is observed from its first
+ * record, and closed after the test.
  */
 import { fileURLToPath } from 'node:url';
 import { afterEach } from 'vitest';
@@ -17,7 +17,7 @@ export type Clusters = {
   tryStart(worker: string, changes?: Partial<Preset>): Promise<ClusterStartResult>;
   /** Throws if the cluster could not be started. */
   start(worker: string, changes?: Partial<Preset>): Promise<Running>;
-  /** Also waits until the cluster is ready. Throws if no worker started. */
+  /** Starts a cluster and waits until it is ready. Throws if no worker started. */
   startReady(worker: string, changes?: Partial<Preset>): Promise<Running>;
 };
 

@@ -1,6 +1,6 @@
 /**
- * Requests about faults of a running cluster. They are sent to the nodes that they concern and recorded, or refused
- * with one sentence.
+ * Fault requests to a running cluster. A valid request is sent to the affected nodes and recorded. An invalid one is
+ * refused in one sentence.
  */
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';

@@ -1,7 +1,4 @@
-/**
- * Requests about faults that every cluster refuses, with their sentences. Live and simulated clusters refuse the same
- * ones.
- */
+/** Invalid fault requests, each with its error message. Live and simulated clusters refuse the same requests. */
 import { noFault } from '../../src/faults/settings.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { SessionRequest } from '../../src/schema/session.js';
@@ -10,7 +7,7 @@ const at = nodeId;
 export const crash = { point: 'torn-persist', on: 'prepare', nth: 1 } as const;
 const key = { from: at(0), incarnation: 1, step: 3, part: 0 };
 
-/** The requests apply to the cluster of preset-of.ts with disk storage, before any other request. */
+/** Each request assumes a fresh cluster from preset-of.ts, with disk storage. */
 export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   [{ type: 'faults', rules: [{ ...noFault, to: at(9) }], groups: [] }, 'there is no node 9 in this cluster'],
   [

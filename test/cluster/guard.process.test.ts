@@ -115,7 +115,8 @@ describe('the guard alone', () => {
     const run = join(folder, 'run-1-abcdef');
     mkdirSync(run);
     const guard = startGuard();
-    // Writes more than the pipe can buffer. When the write completes, the guard is reading, so its traps are set.
+    // Writes more than the pipe can buffer. When the write completes, the guard's shell script is reading, so it has
+    // set its signal traps.
     await new Promise((resolve) => guard.stdin?.write(`folder ${run}\n${'x\n'.repeat(150_000)}`, resolve));
     for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGQUIT'] as const) guard.kill(signal);
     guard.stdin?.end();

@@ -202,7 +202,7 @@ describe('records sent to viewers', () => {
   });
 
   test('a viewer that stops reading is disconnected and blocks no other viewer', async () => {
-    // The viewer first receives two records one by one, so its replay is over. Only then does it stop reading.
+    // The viewer first receives two records one by one, which shows that it has caught up. Then it stops reading.
     const deaf = open(hub.viewUrl, {});
     for (let each = 0; each < 2; each++) {
       const heard = untilFrame(deaf, 'records');

@@ -1,4 +1,4 @@
-/** Firewall rules of a run. The guard removes them when the program has exited, and ignores all other input. */
+/** Firewall rules of a run. A guard process removes them after the program exits, and ignores unrelated input. */
 import { spawn } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Faults that a user sets on a cluster with the real worker. The checker judges the run as any other. */
+/** Faults that a user injects into a cluster of real workers. The checker treats the run like any other. */
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict.js';

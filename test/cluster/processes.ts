@@ -12,7 +12,7 @@ export function isGone(pid: number): boolean {
   try {
     return / Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
-    return process.platform === 'linux'; // The process has just exited. Other systems have no /proc.
+    return process.platform === 'linux'; // On Linux, the process has just exited. Elsewhere /proc does not exist.
   }
 }
 

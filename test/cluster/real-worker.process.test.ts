@@ -1,4 +1,4 @@
-/** A cluster with the real worker. It decides, and the state that is kept or lost at a restart is as Paxos requires. */
+/** A cluster of real workers decides a value, and its nodes keep the state that Paxos requires across restarts. */
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

@@ -85,7 +85,7 @@ test('a runtime folder that is a link is refused', () => {
   expect(() => planRunFolder()).toThrow(/must be a folder, not a link/);
 });
 
-/** Creates the folder of a run whose program and guard were killed. Its lock file exists, but no process holds it. */
+/** Creates the folder of a run that was killed with no cleanup. Its lock file exists, but no process holds it. */
 async function abandoned(): Promise<string> {
   const { path } = planRunFolder();
   mkdirSync(path);
@@ -118,7 +118,7 @@ test('removeStaleRunFolders() removes abandoned run folders and no others', asyn
 test('the folder of a run that is just starting is never removed as stale', async () => {
   const { listen } = Server.prototype;
   const seen: (readonly string[])[] = [];
-  // The system creates the socket file before it listens. In between, the lock would look abandoned.
+  // The lock is a socket. Its file exists before the socket listens, and in between the lock would look abandoned.
   vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server, ...words: unknown[]) {
     Reflect.apply(listen, this, words);
     seen.push(readdirSync(join(runtimeFolderPath(), readdirSync(runtimeFolderPath())[0] ?? '')));

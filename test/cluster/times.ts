@@ -1,11 +1,11 @@
 /**
- * Checks the order of time in the records of several processes. If they read the same clock, no message arrives before
+ * Checks the timestamps in the records of several processes. If the processes share a clock, no message arrives before
  * it was sent.
  */
 import { vi } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';
 
-/** Returns the number of received messages, and a sentence for each whose receipt was recorded before its send. */
+/** Counts the received messages, and describes each message that was recorded as received before it was sent. */
 export function readArrivals(records: readonly TraceRecord[]): { readonly count: number; readonly early: string[] } {
   const sentAtMs = new Map<string, number>();
   for (const record of records) {

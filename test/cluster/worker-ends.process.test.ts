@@ -49,7 +49,7 @@ describe('the link of a worker', () => {
       expect(await cluster.request({ type: 'disk-lies', node: nodeId(1), lies })).toEqual({ ok: true });
     }
     await seen.untilSome(() => heardBy(seen, 1).filter(({ type }) => type === 'peers').length === 1);
-    // While it was disconnected, the worker may have missed that its disk stopped lying.
+    // While disconnected, the worker may have missed the command that ends its lying-disk fault.
     await seen.untilSome(() => heardBy(seen, 1).some((frame) => frame.type === 'disk-lies' && !frame.lies));
     expect(seen.events(1).filter(({ type }) => type === 'spawned' || type === 'ready')).toHaveLength(2);
   });

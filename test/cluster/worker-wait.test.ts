@@ -22,7 +22,7 @@ function waited(works: (second: number) => number | null): { readonly busy: numb
   return seen;
 }
 
-/** Returns the ticks from fake /proc files of a process that waits for the processor and never gets it. */
+/** Returns the `processorTicks` of a starved process, which waits for the processor forever. /proc is faked. */
 function starved(second: number): number | null {
   return processorTicks(1, (path) =>
     path.endsWith('/schedstat') ? `1000 ${second * 1e9} 10\n` : `1 (node) R ${'0 '.repeat(10)}7 3 0\n`,

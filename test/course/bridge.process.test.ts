@@ -1,6 +1,6 @@
 /**
  * Three hosts on a bridge. Each is a network namespace with its own link. The test uses kernel multicast between hosts,
- * datagrams that fit the link, and kernel loss that each host draws independently. It needs root.
+ * datagrams that fit the link, and packet loss in the kernel, independent for each host. It needs root.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';

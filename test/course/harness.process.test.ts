@@ -1,7 +1,7 @@
 /**
  * The scenarios of the course's harness with real processes, each in its own network. Normally three run in parallel,
- * with short pauses and 100 values for each client. In the long run all five are sequential, with the harness's own
- * pauses and 1,000 values.
+ * with short pauses and 100 values for each client. With PAXOS_TUI_LONG=1, all five scenarios run one after another,
+ * with the harness's own pauses and 1,000 values.
  */
 import { describe, expect, test } from 'vitest';
 import { openNamespace, ownLoopback } from './network.js';
@@ -9,7 +9,7 @@ import { ownPauses, type Pauses, play, type Scenario, scenarios } from './scenar
 
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const count = isLong ? 1_000 : 100;
-/** The machine may be busy with other tests: a short run is given more time than the harness gives. */
+/** Short pauses, but more time to learn than the course's harness allows: other tests may keep the machine busy. */
 const shortPauses: Pauses = { shortMs: 150, longMs: 500, learnMs: 300_000 };
 const hopeless: Pauses = { ...shortPauses, learnMs: 1_000 };
 

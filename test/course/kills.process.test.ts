@@ -73,9 +73,7 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
     const proposers = startAll(bench, 'proposer', 2, '--log-level', 'info');
     const clients = [1, 2].map((id) => bench.start('client', id, [], { input: 'pipe' }));
     let given = 0;
-    /**
-     * Submits another burst, and waits until learner 1 has learned at least one value more than the earlier bursts had.
-     */
+    /** Submits another burst, and waits until learner 1 has learned more values than all earlier bursts contained. */
     const flow = async (): Promise<void> => {
       for (const [index, { process: client }] of clients.entries()) {
         client.stdin?.write(

@@ -46,7 +46,7 @@ const firewalls = (ratio: number): readonly (readonly string[])[] => [
 /** Starts a process that keeps a namespace alive. Returns null if this user may not create one. */
 async function hold(unshare: readonly string[]): Promise<ChildProcess | null> {
   const [command = '', ...words] = unshare;
-  // The namespace lives as long as this process, which waits for the end of its input.
+  // The namespace lives as long as this child process, which runs until its stdin closes.
   const holder = spawn(command, [...words, 'sh', '-c', 'ip link set lo up && echo up && exec cat'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });

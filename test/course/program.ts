@@ -1,7 +1,6 @@
 /**
  * Runs programs of the course as its harness does: `./ROLE.sh ID CONFIG` in a complete copy of the folder. CONFIG is an
- * absolute path. Values come from a file, and learned values go to a file. This is a separate implementation of the
- * course's rules.
+ * absolute path. Values come from a file, and learned values go to a file. The course's rules are reimplemented here.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +22,7 @@ export type Started = {
 };
 
 type Place = {
-  /** With 'pipe', a client reads its values from the test instead of its file. */
+  /** With 'pipe', the test feeds a client its values, and the client's input file is not used. */
   readonly input?: 'pipe' | null;
   /** Runs the process in this network instead of the shared one. */
   readonly host?: Network;
@@ -33,10 +32,12 @@ export type Bench = {
   readonly folder: string;
   /** Absolute path of a file in the harness's folder. */
   file(name: string): string;
-  /** Starts a role as the harness does: learner ID writes the file learnID, and client ID reads the file propID. */
+  /** Starts a role as the harness does. For example, learner 1 writes the file learn1, and client 1 reads prop1. */
   start(role: Role, id: number, options?: readonly string[], place?: Place): Started;
   lines(name: string): readonly string[];
-  /** Sends SIGTERM to all processes and waits for them. Returns the time taken, minus the machine's timer delays. */
+  /**
+   * Sends SIGTERM to all processes and waits for them. Returns the time taken, minus any lag of the machine's timers.
+   */
   end(): Promise<number>;
   close(): void;
 };

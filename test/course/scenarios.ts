@@ -1,7 +1,7 @@
 /**
- * A separate implementation of the course's harness from its rules: the processes and pauses of each scenario, and the
- * expected content of the files. `Pauses` are those of the harness, or shorter ones. A run continues until all values
- * are learned, and ends with SIGTERM to all processes.
+ * Reimplements the course's test harness from its rules: the processes and pauses of each scenario, and the expected
+ * content of the files. A test may shorten the harness's pauses (see `Pauses`). A run continues until all values are
+ * learned, and ends with SIGTERM to all processes.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type CourseCheck, hasPassed, runCourseChecks, parseValueFile } from '../../src/checker/course/checks.js';

@@ -63,7 +63,7 @@ async function notesUntilFinished(cluster: HostedCluster): Promise<readonly stri
   return notes;
 }
 
-/** Returns the notes of a run of course programs whose learners print nothing. */
+/** Runs course programs whose learners print nothing, and returns the notes in the report. */
 async function courseNotesOf(share: number): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-busy-'));
   try {

@@ -1,4 +1,4 @@
-/** Programs of the course that are hosted without changes: those of paxos-tui, and incorrect ones. */
+/** Hosts unmodified course programs: paxos-tui's own implementation, and incorrect ones. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { run, start } from '../cli/program.js';
 const student = fileURLToPath(new URL('fixtures/course', import.meta.url));
 const ours = fileURLToPath(new URL('../../course', import.meta.url));
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Leaves cases to the long run if other tests cover them too, or if they take most of a minute. */
+/** Unless PAXOS_TUI_LONG is set, skips cases that other tests cover too or that take most of a minute. */
 const isForEachRun = ([name]: readonly [string, ...(readonly unknown[])]): boolean =>
   isLong || !['ours', 'words', 'deaf'].includes(name);
 const hasPython = spawnSync('python3', ['--version']).status === 0;
@@ -22,7 +22,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Creates a student's folder with the mistake `way`. */
+/** Creates a student's folder. The parameter `way` names the mistake that its programs make. */
 function folderOf(way: string, name = way): string {
   const own = path.join(folder, name);
   cpSync(student, own, { recursive: true });
@@ -30,7 +30,7 @@ function folderOf(way: string, name = way): string {
   return own;
 }
 
-/** Hosts the programs. A run ends by itself even on a busy machine, so the long time limit only catches hangs. */
+/** Runs `paxos-tui host`. The long time limit only catches hangs: a run ends by itself, even on a busy machine. */
 const host = (programs: string, ...rest: string[]) => run(...wordsFor(programs), '--time-limit', '500', ...rest);
 const wordsFor = (programs: string): readonly string[] => [
   'host',

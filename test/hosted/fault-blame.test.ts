@@ -1,4 +1,4 @@
-/** Whether the current faults can explain that a hosted program did not answer a request. */
+/** Whether the current faults can explain why a hosted program did not answer a request. */
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { mayFaultsBlockRequests } from '../../src/hosted/advice.js';

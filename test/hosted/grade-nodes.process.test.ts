@@ -1,4 +1,4 @@
-/** Grading of programs that are nodes: the files that are recognised as programs, and the report about them. */
+/** Grading when each submission is a single node program: which files count as programs, and the report. */
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

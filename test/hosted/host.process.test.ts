@@ -21,8 +21,8 @@ for line in sys.stdin:
 `;
 
 /**
- * Hosts two copies of a program from fixtures/ for two seconds. `rest` has options, and after -- the program's own
- * arguments.
+ * Hosts two copies of a program from fixtures/ for two seconds. `rest` has options, then optionally `--` and the
+ * program's own arguments.
  */
 const host = (name: string, workload: string, ...rest: string[]) =>
   run(
@@ -269,7 +269,7 @@ describe.concurrent('child processes of hosted programs are cleaned up', () => {
     const words = ['--log-level', 'info', '--bin', fixture('misfit.mjs'), '-w', 'echo', '--', 'forks'];
     const program = start(['host', '--headless', ...words]);
     await program.waitFor(/starting the clients/);
-    // paxos-tui itself, five programs with two children each, and the guard.
+    // paxos-tui itself, five programs with two children each, and the guard process that cleans up.
     expect(program.left().length).toBeGreaterThanOrEqual(17);
     program.kill(signal);
     await program.exit;

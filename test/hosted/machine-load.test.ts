@@ -1,11 +1,11 @@
 /**
- * A simulated machine with four processors. Hosted programs get as much time as they could use, whichever software
- * takes the processors.
+ * A simulated machine with four processors. The clock of hosted programs slows down only when other software takes
+ * processor time that they could have used.
  */
 import { expect, test } from 'vitest';
 import { MachineLoad } from '../../src/hosted/machine-load.js';
 
-/** Simulates one second for each argument. `others` and `ours` are the numbers of processors that each side uses. */
+/** Simulates one second per argument, with `ours` processors used by hosted programs and `others` by the rest. */
 function loadOf(...seconds: { readonly others: number; readonly ours: number }[]) {
   let [nowMs, totalMs, idleMs, ownProcessesMs] = [0, 0, 0, 0];
   const load = new MachineLoad(
@@ -30,7 +30,7 @@ test.each([
   ['the clock never runs below half speed', [{ others: 4, ours: 0 }], 500, 1_000, 'theirs'],
 ])('%s', (_name, [second], programMs, busyMs, shortage) => {
   const still = second as { readonly others: number; readonly ours: number };
-  // The load of a second is measured at its end, and sets the clock speed for the next second.
+  // The load is measured at the end of each second, and sets how fast the programs' clock runs in the next.
   const [one, two] = [loadOf(still), loadOf(still, still)];
   expect(two.programMs - one.programMs).toBe(programMs);
   expect(two.busyMs).toBe(2 * busyMs);

@@ -11,7 +11,7 @@ test('seq-kv shows no reader an older state than before, however many writes a k
       write('often', value);
       if (value === 30) write('once', value);
     }
-    // The service keeps fewer than 100 writes, so any value read is newer than the only write of the other key.
+    // The service keeps fewer than 100 writes, so even its oldest state comes after the write to 'once'.
     expect(ask({ type: 'read', key: 'often' }, 'reader').value).toBeGreaterThan(30);
     expect(ask({ type: 'read', key: 'once' }, 'reader')).toEqual({ type: 'read_ok', value: 30 });
   }

@@ -4,7 +4,7 @@ import { TrafficMonitor } from '../../src/hosted/advice.js';
 
 type Second = { readonly requests: number; readonly [node: string]: number };
 
-/** Each entry of `seconds` has the number of client requests and of each node's messages in one second. */
+/** Each entry of `seconds` has two kinds of counts for one second: client requests, and messages per node. */
 function toldIn(nodes: number, seconds: readonly Second[], type: (index: number) => unknown = () => 'hello') {
   const traffic = new TrafficMonitor(nodes);
   const told = seconds.map(({ requests, ...sent }) => {

@@ -1,7 +1,7 @@
 /**
  * Hosted programs in several languages. Correct ones pass under faults with every seed, and the bugs of incorrect ones
- * are found within a few seeds. PAXOS_TUI_LONG=1 uses fifty seeds for each, and more programs. test/checker/hosted
- * tests every property without such programs.
+ * are found within a few seeds. PAXOS_TUI_LONG=1 adds programs and runs each with fifty seeds. test/checker/hosted
+ * tests every property without running any program.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +20,7 @@ const hasPython = (process.env.PATH ?? '').split(path.delimiter).some((folder) =
   }
 });
 
-/** `words` has the workload and options, and after -- the program's own arguments. */
+/** `words` has the workload and options, then optionally `--` and the program's own arguments. */
 function host(program: string, seed: number, words: string, seconds = 2) {
   const bin = fileURLToPath(new URL(`fixtures/${program}`, import.meta.url));
   const usual = ['--rate', '60', '--time-limit', `${seconds}`, '--nemesis-interval', '0.5', '--seed', String(seed)];
@@ -136,14 +136,14 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['transactions.mjs', '-w txn-rw-register --node-count 2 -- late', /strict-serializable: .* was answered before T/],
     ['decree.mjs', '-w consensus --node-count 3 --nemesis kill -- forgetful', /agreement: n\d decided \d+, /],
   ] as const;
-  // With seeds 1 and 2, a killed register is empty, and the run waits a minute for it to return a key.
+  // Skips seeds 1 and 2: there a kill empties the register, and the run waits a minute for a lost key.
   const first = 3;
   const few = 10;
   test.each([...programs, ...(isLong ? more : [])].filter(([program]) => canRun([program])))(
     '%s %s',
     async (program, words, sentence) => {
-      // On a busy machine a seed may show no violation, or another effect of the same bug first. So each further seed
-      // gets a longer time limit.
+      // On a busy machine a seed may miss the bug, or hit a different symptom first. So each further seed gets a longer
+      // time limit.
       let told = '';
       for (let seed = first; seed < first + few && !sentence.test(told); seed++) {
         const { code, stdout } = await host(program, seed, words, 2 + 2 * (seed - first));

@@ -88,7 +88,7 @@ test('a long datagram is split to fit the MTU, and replays are refused, also aft
   for (const { bytes } of recorded) relay.socket.send(bytes, ports[1], '127.0.0.1');
   for (const _ of recorded) expect(await later.next()).toMatchObject({ refusal: 'earlier start' });
   one.socket.send(Buffer.from('again'), 1);
-  // The first datagram may still address the earlier start, if the new start id has not arrived yet.
+  // The first datagram may still address the previous incarnation, if the new start id has not arrived yet.
   let told = await later.next();
   while (told.refusal !== undefined) {
     one.socket.send(Buffer.from('again'), 1);
@@ -111,7 +111,7 @@ test('datagrams with a wrong key, no tag or a changed byte are refused; both sid
   expect(Buffer.from((await one.next()).bytes).toString()).toBe('hello');
   const [question] = relay.wire;
   const changed = Buffer.from(question?.bytes ?? []);
-  // Changes a byte of the authentication tag. The tag is random, so the byte is inverted.
+  // Corrupts the authentication tag by inverting a byte. A fixed value might equal the random original.
   changed[3] = 255 - (changed[3] ?? 0);
   for (const bytes of [changed, Buffer.from('PX plain datagram, no seal'), Buffer.alloc(0)]) {
     relay.socket.send(bytes, ports[0], '127.0.0.1');

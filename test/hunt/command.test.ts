@@ -1,4 +1,4 @@
-/** Schedules of a hunt as text. A written schedule can be parsed again, and a mistake is refused with its line. */
+/** The text format of `hunt` schedules. A written schedule parses back, and a parse error names its line. */
 import { expect, test } from 'vitest';
 import { formatSchedule, type HuntCommand, parseSchedule } from '../../src/hunt/command.js';
 

@@ -1,6 +1,6 @@
 /**
- * Hunts in prototypes of Paxos with one bug each, and the schedules that reveal the bugs. PAXOS_TUI_LONG=1 searches for
- * each bug, also in a log and in programs with heartbeats, and for a minute in the correct prototype.
+ * `paxos-tui hunt` on Paxos prototypes with one bug each, and the schedules that reveal the bugs. PAXOS_TUI_LONG=1
+ * covers every bug, adds a log and programs with heartbeats, and searches the correct prototype for a minute.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const bugs = ['forgets-promise', 'counts-twice', 'own-value', 'old-ballot'];
 
-/** Searches, and returns the number of messages that the shortest schedule delivers. */
+/** Hunts for the bug, and returns the number of deliveries in the shortest failing schedule. */
 async function deliveriesFor(bug: string, ...words: string[]): Promise<number> {
   const file = path.join(folder, `${bug}.txt`);
   const { code, stdout } = await hunt('paxos.mjs', '--out', file, ...words, '--', bug);
@@ -43,7 +43,7 @@ describe.concurrent('bad input gets one sentence', () => {
 });
 
 test.concurrent('a proposer that ignores accepted values is found, and the schedule is shortened', async () => {
-  // Without kills no program has to be started again, which takes most of the time.
+  // Restarting programs takes most of a hunt's time, so this one runs without kills.
   expect(await deliveriesFor('own-value', '--seed', '3', '--faults', 'none')).toBeLessThan(25);
 });
 
@@ -87,18 +87,18 @@ test('a schedule can be saved as a recording and printed as JSON', async () => {
 test('an interrupted search leaves no program behind', async () => {
   const file = path.join(folder, 'interrupted.txt');
   const program = start(['hunt', '--bin', fixture('paxos.mjs'), '--out', file]);
-  // More processes than the first cluster has show that the search has begun.
+  // The search has begun once there are more processes than the first cluster needs.
   await vi.waitUntil(() => program.left().length > 8, { timeout: 120_000 });
   program.kill('SIGINT');
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(existsSync(file)).toBe(false); // Programs ended by the interrupt do not count as a failure.
+  expect(existsSync(file)).toBe(false); // A program that the interrupt killed is not a failure.
 });
 
 test('a hunt that is interrupted while it shortens keeps its failure', async () => {
   const file = path.join(folder, 'cut-short.txt');
   const words = ['--seed', '3', '--faults', 'none', '--out', file, '--', 'own-value'];
-  // A terminal gets every progress line at once.
+  // A terminal gets every progress line without delay.
   const code = `process.stderr.isTTY = true;
     const write = process.stderr.write.bind(process.stderr);
     let isSent = false;

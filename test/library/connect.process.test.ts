@@ -1,4 +1,4 @@
-/** `connect` in a program, with clusters that were started separately. */
+/** The library function `connect`, with clusters that were started separately. */
 import { createSocket } from 'node:dgram';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

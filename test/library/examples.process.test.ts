@@ -1,6 +1,6 @@
 /**
- * The examples of docs/library.md, and the same examples in TypeScript. They run in an empty folder with the packed
- * package. `.ci/run` names further releases of Node.js in PAXOS_TUI_NODE_RELEASES.
+ * The examples of docs/library.md, and the same examples in TypeScript. They run in an empty folder with the package's
+ * tarball installed. `.ci/run` lists more Node.js releases to test in PAXOS_TUI_NODE_RELEASES.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -76,7 +76,7 @@ function freePort(): Promise<number> {
 
 test('client.mjs', async () => {
   await startReplicas();
-  // The replicas use their own temporary folder, so the example cannot look up their app there and must name it.
+  // The replicas use their own temporary folder, so the example cannot discover which app they run and must name it.
   const text = exampleOf('client.mjs').replace("config: 'config.txt'", "config: 'config.txt', app: 'kv'");
   writeFileSync(path.join(folder, 'client.mjs'), text);
   expectCommentedOutput(folder, 'client.mjs', text);

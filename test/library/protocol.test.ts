@@ -1,4 +1,4 @@
-/** Protocols of users in virtual time. test/library/examples.process.test.ts runs the one from the manual. */
+/** User-defined protocols in virtual time. test/library/examples.process.test.ts runs the one from the manual. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import type { Protocol, ProtocolEffect, ProtocolNode } from '../../src/library/p
 
 type Vote = { readonly type: 'vote'; readonly value: number };
 
-/** Each node sends its vote to all, and decides the highest of `quorum` votes. This is safe only if it counts all. */
+/** Each node broadcasts its vote, and decides the highest of `quorum` votes. Safe only if `quorum` is all nodes. */
 class Voter implements ProtocolNode<Vote> {
   readonly votes = new Map<number, number>();
   readonly #id: number;
@@ -57,7 +57,7 @@ test('nodes decide the same under every fault, and one seed gives one run', () =
 });
 
 test('two decisions are a violation, with both as evidence', () => {
-  // Without n2, the other two decide 1.
+  // Without n2, the other two decide the value 1.
   const faults = [
     { at: '1ms', cut: '2 -> 0' },
     { at: '1ms', cut: 'n2 -> n1' },

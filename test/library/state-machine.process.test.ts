@@ -1,4 +1,4 @@
-/** State machines of users in real processes, which need only the option --app. */
+/** Custom state machines in real processes. Running one takes only the option --app. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

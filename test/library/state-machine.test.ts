@@ -1,4 +1,4 @@
-/** State machines of users in simulations. */
+/** Simulations with user-defined state machines. */
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/library.js';
 import type { StateMachine } from '../../src/library/paxos-tui.js';

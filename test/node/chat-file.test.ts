@@ -1,4 +1,4 @@
-/** The text file of a chat log: its content after lines were added, repeated or written from the beginning. */
+/** The text file of a chat log: its content after lines are appended or repeated, or the file is rewritten. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A checkpoint on a real file system. The process ends before each of its system calls in turn. */
+/** A checkpoint on a real file system, with a simulated crash before each of the checkpoint's system calls. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';

@@ -80,7 +80,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Appends batches to a disk. The system call `failing` fails from the last batch on. */
+/** Appends batches to a disk. `failing` names the system call that starts to fail at the last batch. */
 function append(failing: 'sync' | 'write' | null, { batches = 1 } = {}) {
   const failures: WorkerFailure[] = [];
   const note = (): void => {};

@@ -52,8 +52,8 @@ const append = (storage: Storage, records: readonly PersistRecord[]): Promise<Sy
   new Promise((resolve) => storage.append(records, resolve));
 
 /**
- * Writes three batches, and returns the file length before and after each. The sync marker is then set back, as if the
- * last batch had never been reported as durable.
+ * Writes three batches, and returns the file length before and after each. The marker of the synced length is then
+ * moved back, as if the last batch had never been reported as durable.
  */
 async function writeThreeBatches(): Promise<readonly number[]> {
   const { storage } = open();

@@ -1,4 +1,4 @@
-/** The multicast group of a node, and the number of the node's copy of each multicast datagram. */
+/** A node's multicast group, and the node's index among the receivers of a multicast datagram. */
 import { expect, test } from 'vitest';
 import { groupSubscriptionOf } from '../../src/node/group-subscription.js';
 import { nodeIdForGroup, type GroupName, nodeInGroup } from '../../src/paxos/groups.js';
@@ -28,7 +28,7 @@ const configuration: ClusterLayout = {
 test.each([
   ['acceptors', 1, 'proposers', 0],
   ['acceptors', 3, 'proposers', 2],
-  // The sender gets no copy, so the numbers of the nodes after it are one lower.
+  // The sender gets no copy, so the receivers after it move down by one index.
   ['acceptors', 3, 'acceptors', 1],
   ['acceptors', 1, 'acceptors', 0],
   // The configuration does not list a third learner.

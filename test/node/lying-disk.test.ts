@@ -1,4 +1,4 @@
-/** A lying disk on top of storage whose syncs the test completes. */
+/** A lying disk on top of fake storage. The test decides when each sync completes. */
 import { expect, test } from 'vitest';
 import { decreeNumber } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
@@ -49,7 +49,7 @@ test('a disk that stops lying writes all deferred records as one batch before th
   disk.setLying(false);
   append(3);
   expect(told.slice(2)).toEqual(['writes 1 2']);
-  disk.writeTornBatch([round(4)]); // Skipped, since it would overwrite the deferred records.
+  disk.writeTornBatch([round(4)]); // Skipped: it would overwrite the records not yet written.
   finish();
   expect(told.slice(2)).toEqual(['writes 1 2', 'writes 3']);
   finish();

@@ -1,6 +1,6 @@
 /**
- * Whether the program ignores SIGHUP. It depends on the variables of shells and start scripts, and on whether there is
- * a terminal.
+ * Whether the program ignores SIGHUP. It depends on environment variables set by shells and start scripts, and on
+ * whether there is a terminal.
  */
 import { expect, test } from 'vitest';
 import { ignoresHangUp } from '../../src/node/nohup.js';

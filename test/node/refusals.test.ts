@@ -1,4 +1,4 @@
-/** Reports of refused datagrams: one report each for a few, and summaries for a flood. */
+/** Refused datagrams are reported one by one if there are few, and summarized if there is a flood. */
 import { expect, test } from 'vitest';
 import {
   type RefusalSummary,

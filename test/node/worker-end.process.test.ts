@@ -1,4 +1,4 @@
-/** When a real worker exits, and with which exit code and message. */
+/** The conditions under which a real worker exits, and its exit code and message. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';

@@ -127,7 +127,7 @@ describe('a worker with network faults', () => {
   test('lets a message be overtaken by the next one of its link', async () => {
     const { visit, rule } = await bootedWorker();
     await rule({ types: ['prepare'], reorderRatio: 1 });
-    // Sends both at once, so that the second is not too late to overtake on a busy machine.
+    // Sends both at once. Otherwise, on a busy machine, the second might come too late to overtake the first.
     await Promise.all([stand.impostor.send(visit, prepare(4)), stand.impostor.send(visit, { type: 'query', decree })]);
     await visit.until(() => visit.records.filter((record) => record.kind === 'step' && record.cause).length === 2);
     const causes = visit.records.flatMap((record) => (record.kind === 'step' ? (record.cause ?? []) : []));

@@ -134,7 +134,7 @@ describe('a datagram', () => {
 
   test('in a flood is counted, but in few records', async () => {
     const { visit } = await stand.booted();
-    // Each round waits for its summary, so that the socket buffer does not overflow.
+    // Each round waits until its refused datagrams are reported, so that the socket buffer does not overflow.
     const countOf = (records: readonly NodeRecord[]): number =>
       records.filter(isRefused).reduce((sum, { datagrams }) => sum + datagrams, 0);
     for (let round = 1; round <= 4; round++) {

@@ -1,4 +1,4 @@
-/** Changes of a recorded simulation in the web page. The page uses the same protocol code as the program. */
+/** Editing a recorded simulation in the web page. The page uses the same protocol code as the program. */
 import { expect, test } from 'vitest';
 import { formatAddress, parseAddress, type WhatIf, whatIfOf } from '../../src/page/what-if.js';
 import { runStoryOf } from '../../src/page/run-story.js';

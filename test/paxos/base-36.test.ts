@@ -1,4 +1,4 @@
-/** Numbers in base 36, as commands and answers contain them. */
+/** The base-36 numbers used in commands and answers. */
 import { expect, test } from 'vitest';
 import { lastParsedNumber, parseBase36Until, formatBase36 } from '../../src/paxos/base-36.js';
 

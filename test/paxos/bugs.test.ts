@@ -11,7 +11,7 @@ import { presetNamed, presetsFolder } from '../sim/judged.js';
 const configuration = { proposers: [nodeId(0)], acceptors: [nodeId(1)], learners: [], clients: [] };
 const source = join(import.meta.dirname, '../../src');
 
-/** Returns the types of the effects with which an acceptor handles a prepare. */
+/** Gives an acceptor a prepare, and returns the types of the resulting effects. */
 function answer(quirks: readonly (typeof bugNames)[number][] | null): readonly string[] {
   const options = { configuration, self: nodeId(1), client: null };
   const machine = createMachine(quirks === null ? options : { ...options, bugs: bugsOf(quirks) });

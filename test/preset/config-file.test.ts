@@ -1,4 +1,4 @@
-/** config.txt files of users, with one line for each replica. */
+/** Users' config.txt files, with one line for each replica. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

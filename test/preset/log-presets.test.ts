@@ -1,4 +1,4 @@
-/** Presets of a replicated log: their syntax, the resulting cluster, and invalid ones. */
+/** Presets of a replicated log: their syntax, the resulting cluster, and invalid presets. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Workload } from '../../src/paxos/workload.js';

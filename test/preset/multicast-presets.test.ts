@@ -1,4 +1,4 @@
-/** Presets of an atomic broadcast: their nodes, values and groups, the short names of --set, and invalid ones. */
+/** Presets of an atomic broadcast: their nodes, values and groups, the short names of --set, and invalid presets. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { nodeInGroup } from '../../src/paxos/groups.js';

@@ -1,4 +1,4 @@
-/** --set on the shipped preset `duel`: each change, and the sentence for each mistake. */
+/** Applies --set to the preset `duel`: the effect of each override, and the error message for each mistake. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { loadPreset } from '../../src/preset/load.js';

@@ -1,4 +1,4 @@
-/** run.sh and hosts.txt files of users. The scripts are parsed and never executed. */
+/** Loading users' run.sh and hosts.txt files. The scripts are parsed and never executed. */
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -51,7 +51,7 @@ test.each([
   ['held in memory', Number.POSITIVE_INFINITY],
   ['left in its file', 0],
 ])('a recording that is %s ends at a damaged line, and reports the line', async (_, heldMax) => {
-  // The line is far enough from the start of the file, which is checked before the recording opens.
+  // Opening checks only the start of the file. This line is beyond that part, so the recording still opens.
   const damaged = lines.with(200, '{"kind":"step"}');
   const { told, share, problem } = await opened(damaged, 0, heldMax);
   expect(share).toBeLessThan(1);

@@ -1,5 +1,5 @@
 /**
- * The kept part of a long recording gives the same diagram of a time window as the complete one. Small limits simulate
+ * The diagram of a time window is the same whether a long recording is loaded in part or in full. Small limits simulate
  * long files.
  */
 import { expect, test } from 'vitest';

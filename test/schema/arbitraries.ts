@@ -35,7 +35,7 @@ const configurations = fc.array(configuration, { maxLength: 3 });
 /** The configuration of an atomic broadcast, and whether it is active. */
 const seating = { configuration: fc.option(configuration), isActive: fc.boolean() };
 
-/** One arbitrary for each type: a new type of message fails to compile here. */
+/** One generator for each message type. Adding a type without a generator is a compile error. */
 const messages: { readonly [type in PaxosMessageType]: fc.Arbitrary<Message & { type: type }> } = {
   token: fc.record({ type: fc.constant('token'), election: uint32, candidate: node, hops: uint32 }),
   'token-ack': fc.record({ type: fc.constant('token-ack'), election: uint32, candidate: node }),

@@ -1,7 +1,7 @@
 /**
- * The bytes of each message and disk record as released versions write them, one line for each code. If a line fails,
- * the program would misread stored disks or datagrams of other versions. Then correct the codec and never the line. A
- * new code needs a new line.
+ * The bytes of each message and disk record as released versions write them, one line for each type code. If a line
+ * fails, the program would misread disks or datagrams of other versions: fix the codec, never the line. A new type code
+ * needs a new line.
  */
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';

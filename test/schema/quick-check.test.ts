@@ -1,6 +1,6 @@
 /**
- * Compares the fast checks with the schemas from which they are created. A record with one change passes a fast check
- * exactly if the schema accepts it and returns it unchanged.
+ * Compares the fast checks with the schemas from which they are created. A randomly mutated record must pass a fast
+ * check if and only if the schema accepts it and returns it unchanged.
  */
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
@@ -19,7 +19,7 @@ const isAsItIs = compileValidator(traceRecordSchema);
 
 type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 
-/** Returns one record for each combination of kind and types that occurs in these runs, as it is read from a file. */
+/** Returns one sample record for each combination of `kind` and `type` fields in these runs, parsed from its JSON. */
 async function differentRecords(): Promise<readonly Json[]> {
   const found = new Map<string, Json>();
   const onRecord = (record: TraceRecord): void => {
@@ -88,7 +88,7 @@ const anyChange = fc.oneof(
 test('the records of simulated runs pass the fast check', () => {
   expect(records.length).toBeGreaterThan(100);
   const slow = records.filter((record) => !isAsItIs(record));
-  // Simulated crashes also name their node, which the schema leaves out.
+  // Planned crashes are exempt: the simulator adds a field for the node, and the schema strips that field.
   expect(slow.filter((record) => !JSON.stringify(record).includes('"crash-planned"'))).toEqual([]);
 });
 

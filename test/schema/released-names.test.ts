@@ -1,5 +1,6 @@
 /**
- * Files, `--json` and links between processes keep the names of the first release, whatever the names in the code are.
+ * Messages and events keep their first release's names in files, in `--json` and between processes, even if the code
+ * renames them.
  */
 import { expect, test } from 'vitest';
 import { messageTypes } from '../../src/paxos/message.js';

@@ -1,6 +1,6 @@
 /**
- * Random schedules of an atomic broadcast. All values are learned after the faults, the same seed gives the same bytes,
- * and broken nodes are found.
+ * Random schedules of an atomic broadcast. All values are learned after the faults, the same seed gives an identical
+ * trace, and broken nodes are found.
  */
 import { describe, expect, test } from 'vitest';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';

@@ -1,6 +1,6 @@
 /**
  * Elections in which one node receives nothing but still sends, and others are down from the beginning. The remaining
- * nodes must soon get a START message. Other elections have long delays between the nodes.
+ * nodes must soon get a START message. Further tests cover long delays between the nodes.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
@@ -21,7 +21,8 @@ test('a ring election finishes although one node receives no messages', () => {
     const seats = { proposers: 2, acceptors: pick(random, [3, 5]), learners: pick(random, [2, 8]), clients: 1 };
     const preset = clusterPreset(layoutWithSeparateRoles(seats), 'disk', [], []);
     const nodes = consensusNodes(preset.configuration).toReversed();
-    // The highest node would win, so the test makes it deaf more often. The highest other nodes crash.
+    // The highest node would win the election, so it is the likeliest to be made deaf. Up to two others crash, highest
+    // first.
     const deaf = pick(random, [nodes[0] ?? pick(random, nodes), pick(random, nodes)]);
     const dead = nodes.filter((node) => node !== deaf).slice(0, random.between(0, 2));
     const crashes = dead.map((node) => ({ node, point: 'before-persist', on: 'token', nth: 1 }) as const);

@@ -62,7 +62,7 @@ test.each([1, 2, 3])('node %i is killed at each of its writes in turn: nothing a
     for (;;) {
       const isThere = run(victim, nth, keepsUnsynced);
       if (!isThere) break;
-      // The short run crashes once at each write: odd writes lose the pending batch, and even writes keep it.
+      // By default the test crashes once per write. The pending batch is lost at odd writes, and kept at even ones.
       nth += isLong ? 1 : 2;
     }
     expect(nth).toBeGreaterThan(15);

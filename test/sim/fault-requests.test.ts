@@ -1,5 +1,6 @@
 /**
- * The effects of a user's requests on the faults of a simulated cluster. It refuses the same requests as a live one.
+ * The effects of a user's requests on the faults of a simulated cluster. The simulator refuses the same requests as a
+ * live cluster.
  */
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';

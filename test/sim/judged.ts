@@ -1,4 +1,4 @@
-/** Random schedules with a verdict. The checker for live runs processes every record of the simulation. */
+/** Runs random schedules and returns their verdict. Every record goes through the same checker as in a live cluster. */
 import { join } from 'node:path';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createJudge } from '../../src/checker/judge.js';

@@ -1,7 +1,7 @@
 /**
- * A value that is chosen after learners have asked for it in vain for a long time. A learner has missed the votes, and
- * after the faults its proposer or an acceptor may be gone. Another proposer must then ask again, even if an earlier
- * question found nothing.
+ * A value is chosen long after the learners began to query for it. A learner has missed the votes, and the value's
+ * proposer or an acceptor may be gone after the faults. Another proposer must then query again, even if an earlier
+ * query found nothing.
  */
 import { expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';

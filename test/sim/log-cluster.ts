@@ -1,6 +1,4 @@
-/**
- * A small replicated log in virtual time with an independent check of its result, and functions that its tests share.
- */
+/** Shared test helpers: a small replicated log in virtual time, and an independent check of the result. */
 import { expect } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
@@ -12,7 +10,7 @@ import { type Answer, createOpinion, type Opinion } from './log-opinion.js';
 
 export type ClusterOptions = {
   readonly log?: Partial<LogSettings>;
-  /** By client: the operations of each of its lanes. Clients are nodes 10, 11, ... */
+  /** `lanes[client][lane]` lists operations that are sent one after another. Clients are nodes 10, 11, ... */
   readonly lanes: readonly (readonly (readonly string[])[])[];
   readonly pauseMs?: number;
   readonly afterMs?: number;
@@ -20,7 +18,7 @@ export type ClusterOptions = {
   readonly rules?: Preset['rules'];
   readonly storage?: Preset['storage'];
   readonly seed?: number;
-  /** Replaces the shipped machines. */
+  /** Replaces the real protocol code. */
   readonly machines?: typeof createMachine;
 };
 
@@ -99,7 +97,7 @@ export function expectConverged({ world, opinion }: Cluster, nodes: readonly num
   expect(nodes.map((node) => opinion.applied.get(nodeId(node)))).toEqual(nodes.map(top));
 }
 
-/** Returns lanes of appends. Each lane has its own key, and each append adds its own index. */
+/** Returns `lanes` sequences of appends. Each sequence has its own key, and each append adds its own index. */
 export function appends(lanes: number, each: number, prefix = 'k'): string[][] {
   return Array.from({ length: lanes }, (_, lane) =>
     Array.from({ length: each }, (__, index) => `append ${prefix}${lane} ${index},`),
@@ -117,7 +115,7 @@ export function readBack(cluster: Cluster, key: string, withinMs = 20_000): stri
   return find()?.result ?? '(no answer)';
 }
 
-/** Asserts that each key contains all appends of its lane, once and in order. */
+/** Asserts that each key contains all the values appended to it, once and in order. */
 export function expectAllThere(cluster: Cluster, lanes: readonly (readonly string[])[]): void {
   for (const [lane, operations] of lanes.entries()) {
     const key = operations[0]?.split(' ')[1] ?? `k${lane}`;

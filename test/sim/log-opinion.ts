@@ -1,6 +1,6 @@
 /**
  * An independent check of a replicated log, which shares no code with the checker. It checks agreement and prefixes.
- * Votes must come from members of the slot's configuration, and each ballot from one disk. Disks must contain
+ * Votes must come from members of the slot's configuration, and only one disk may use each ballot. Disks must contain
  * everything that their nodes have reported.
  */
 import { expect } from 'vitest';
@@ -57,12 +57,12 @@ export function createOpinion(): Opinion {
 
 type Votes = {
   readonly disks: Map<NodeId, string>;
-  /** By slot and ballot: the value, and the nodes that have persisted it, each as `node disk`. */
+  /** For each slot and ballot: the value, and who persisted it. An entry of `by` is a node id and a disk id. */
   readonly accepted: Map<string, { readonly value: string; readonly by: Set<string> }>;
-  /** By ballot and by member id: the node and disk that used it. */
+  /** The node and disk that own each ballot and each member id. Both kinds of key share this map. */
   readonly owners: Map<string, string>;
   readonly digests: Map<Slot, number>;
-  /** Digest of the whole state, members too, by the slot of a snapshot. */
+  /** Maps a snapshot's slot to the digest of the whole state, including the members. */
   readonly states: Map<Slot, number>;
   /** The rounds, promises and votes that were sent from each disk. */
   readonly told: Map<string, Told>;
@@ -88,7 +88,7 @@ function fold(opinion: Opinion & Votes, record: TraceRecord): void {
 }
 
 /**
- * The state that a node has revealed from one disk: its promise, its round, and the ballot of its vote in each slot.
+ * What a node has told others while using one disk: its promise, its round, and the ballot of its vote in each slot.
  */
 type Told = { promised: Ballot | null; round: number; readonly votes: Map<number, Ballot> };
 
@@ -115,7 +115,7 @@ function foldTold(opinion: Votes, node: NodeId, effect: Effect): void {
   }
 }
 
-/** Asserts that a starting node has recovered every round, promise and vote that it ever sent from this disk. */
+/** Asserts that a starting node has recovered every round, promise and vote that it sent while using this disk. */
 function remembers(opinion: Votes, node: NodeId, recovered: readonly PersistRecord[]): void {
   const told = toldFrom(opinion, node);
   const known: Told & { below: number } = { promised: null, round: 0, votes: new Map(), below: 0 };

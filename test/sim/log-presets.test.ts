@@ -37,7 +37,7 @@ const effectsOf = <Type extends Effect['type']>({ told }: Show, type: Type) =>
     effect.type === type ? [{ node, atMs, effect: effect as Effect & { type: Type } }] : [],
   );
 
-/** Nodes that led, in turn. */
+/** The leaders, in chronological order. */
 const leaders = (show: Show): NodeId[] => effectsOf(show, 'adopted').map(({ node }) => node);
 
 /** Returns the slot below which the node has applied all slots. */

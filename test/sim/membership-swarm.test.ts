@@ -12,8 +12,10 @@ import { isDown } from '../../src/sim/nodes.js';
 import { appends as lanesOf, type Cluster, expectAllThere, expectConverged, startCluster } from './log-cluster.js';
 
 /**
- * Seeds of the quick run. The last four are regression seeds. They found a leader that waited for votes which never
- * came, candidates that did not count a promise for both member ids of a node, and a joining node without timers.
+ * The default seeds. The last four are regression seeds, which found these bugs:
+ * - A leader waited for votes that never came.
+ * - A node was a member under two ids, and candidates did not count its promise for both.
+ * - A joining node had no timers.
  */
 const few = [0, 1, 54, 198, 238, 295];
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? few : Array.from({ length: 300 }, (_, seed) => seed);

@@ -1,5 +1,6 @@
 /**
- * Atomic broadcasts after faults. Every client is answered and all values are learned, or a sentence names the reason.
+ * Atomic broadcasts after faults. Every client is answered and all values are learned, or the program reports what
+ * blocks the cluster.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
@@ -72,6 +73,6 @@ function endingOf(seed: number): Ending {
 test('all submitted values are answered and learned, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
-  // Some clusters must have been blocked, or the reasons would be untested.
+  // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -1,4 +1,4 @@
-/** Replicated logs after faults. Every client is answered, or a sentence names the missing node or disk. */
+/** Replicated logs after faults. Every client is answered, or the program reports the missing node or disk. */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
@@ -45,6 +45,6 @@ function endingOf(seed: number): Ending {
 test('every running client is answered, at the latest once the reported obstacle is removed', () => {
   const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
-  // Some clusters must have been blocked, or the reasons would be untested.
+  // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
   expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -1,5 +1,6 @@
 /**
- * Single decrees after faults. Every waiting client learns the decision, or a sentence names the missing node or disk.
+ * Single decrees after faults. Every waiting client learns the decision, or the program reports the missing node or
+ * disk.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';

@@ -1,6 +1,6 @@
 /**
- * A property of every protocol. Random faults are injected and then end. Either every client is served, or one sentence
- * names what is missing, and the cluster continues once exactly that is added.
+ * A test for every protocol: random faults are injected and then end. Either every client is served, or `BlockedReason`
+ * names what is missing, such as a node or a disk. The cluster must continue once exactly that is supplied.
  */
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
 import type { Random } from '../../src/faults/random.js';
@@ -33,7 +33,10 @@ export type Ending = {
 /** Virtual time to wait before the cluster counts as blocked. Every recovery takes less than this. */
 const patienceMs = 120_000;
 const eventsMax = 300_000;
-/** One obstacle may hide another. For example, a partition is reported only once a quorum is running. */
+/**
+ * Maximum number of repairs. Several may be needed, since one blocker can hide another: a partition is reported only
+ * once a quorum is running.
+ */
 const remediesMax = 6;
 
 export function goOnWithWhatIsMissing({ preset, seed, fold, ask, isServed }: Cluster): Ending {

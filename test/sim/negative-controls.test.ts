@@ -1,4 +1,4 @@
-/** Broken state machines that random schedules and the checker must find. They prove that the other tests can fail. */
+/** Broken state machines, which the checker must catch in random schedules. They prove that other tests can fail. */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../src/checker/verdict.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -16,7 +16,7 @@ import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { defaultLogProfile } from '../../src/sim/log/log-faults.js';
 import { runWithRandomFaults } from '../../src/sim/run-seed.js';
 
-/** Runs seeds until all `wanted` properties are violated, at most `seedsMax`. Returns the violated properties. */
+/** Runs up to `seedsMax` seeds, until all `wanted` properties are violated. Returns the violated properties. */
 function violationsOf(
   preset: Preset,
   broken: MachineFactory,
@@ -31,7 +31,7 @@ function violationsOf(
   return found;
 }
 
-/** The first seed in which a client waits for ever; the quick run begins here. */
+/** The first seed in which a client waits for ever; the search starts here by default. */
 const shownBy = 143;
 
 describe('broken state machines are caught', () => {

@@ -13,7 +13,7 @@ import { createWorld, loopbackPace } from '../../src/sim/world.js';
 import { presetNamed, presetsFolder } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Few seeds are enough, because other tests run the presets or their small copies with many seeds. */
+/** A few seeds are enough: other tests run these presets, or scaled-down copies, with many seeds. */
 const seeds = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name);
 

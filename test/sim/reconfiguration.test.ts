@@ -160,7 +160,7 @@ test('a node that became a member before it received a join-reply votes as soon 
     const leader = leaderOf(cluster);
     const other = leader === 1 ? 2 : 1;
     expect(ask(cluster, `members add 4 remove ${other}`), `seed ${seed}`).toMatch(/^members/);
-    lose(cluster, ['join-reply'], 4); // Node 4 now receives heartbeats and accepts.
+    lose(cluster, ['join-reply'], 4); // Node 4 gets no join-reply, only heartbeats and accept messages.
     pass(cluster, random.between(100, 500));
     for (const node of [other, leader]) world.act({ type: 'kill', node: nodeId(node) });
     lose(cluster, []);

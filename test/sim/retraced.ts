@@ -1,4 +1,4 @@
-/** Performs the steps of a whole trace again. */
+/** Replays the steps of a whole trace. */
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { type ReplayCheckResult, ReplayChecker } from '../../src/sim/retrace.js';

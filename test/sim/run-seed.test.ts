@@ -1,5 +1,5 @@
 /**
- * A run of one seed with its verdict. The trace is reproducible, each failure has a sentence, and broken state machines
+ * A run of one seed with its verdict. The trace is reproducible, each failure is explained, and broken state machines
  * fail.
  */
 import { describe, expect, test } from 'vitest';

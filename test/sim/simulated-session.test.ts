@@ -96,7 +96,7 @@ describe('time', () => {
 
   test('follows the wall clock, and the pace sets the delay of messages', () => {
     const { clock, records } = open(run2, 'slow');
-    // The first messages are tokens of the election, which take a quarter of the time.
+    // The first messages are election tokens, whose delay is a quarter of the usual one.
     clock.pass(200);
     expect(records.every(({ atMs }) => atMs === 0 || atMs <= 200)).toBe(true);
     const received = (): readonly TraceRecord[] =>
@@ -339,7 +339,7 @@ describe('a branch from a past event', () => {
   test('does not repeat a request that took effect after the branch point', async () => {
     const run = open(run2, 'slow');
     run.clock.pass(1_200);
-    run.clock.skip(300); // Many events are due before the moment of the request.
+    run.clock.skip(300); // Leaves many events overdue when the request comes.
     await run.session.request(kill);
     const killed = recordsOf(run).findIndex((line) => line.includes('"ending"'));
     expect(killed).toBeGreaterThan(0);

@@ -1,7 +1,7 @@
 /**
- * Random walks: schedules of short steps. The correct protocol code passes all of them and is idle at the end. Each
- * rule whose absence once led to two values in a slot is found to be missing within a thousand seeds. All possible
- * combinations of events occur.
+ * Random walks: schedules of short steps. The correct protocol code passes all of them and is idle at the end. Some
+ * rules were added after a slot got two values. With any of them turned off, a walk must fail within a thousand seeds.
+ * All possible combinations of events occur.
  */
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
@@ -113,8 +113,8 @@ const trialOf = (preset: Preset, seed: number, machine: MachineFactory): SeedRes
 const isWrong = ({ verdict, outcome }: SeedResult): boolean => verdict.state !== 'holds' || outcome.state === 'failed';
 
 /**
- * Returns the first walk that exposes the bug, and asserts that the correct code passes the same seed. The quick run
- * starts its search at `shownBy`.
+ * Returns the first random schedule that exposes the bug, and asserts that the correct code has no failure with that
+ * seed. Unless PAXOS_TUI_LONG is set, the search starts at `shownBy`.
  */
 function catches(preset: Preset, broken: MachineFactory, shownBy: number): SeedResult {
   let seed = isLong ? 1 : shownBy;

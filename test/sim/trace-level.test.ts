@@ -1,4 +1,4 @@
-/** The trace levels of a simulated log. The run is the same, with fewer records. */
+/** The trace levels of a simulated log. A coarser level gives the same run with fewer records. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';

@@ -11,7 +11,7 @@ import { createMessagesView } from '../../src/views/messages.js';
 import { createClusterView } from '../../src/views/cluster-view.js';
 import { presetNamed } from './judged.js';
 
-/** p0, a1 a2 a3, l4, c5 to c8. */
+/** The nodes of run3 are p0, a1 to a3, l4, and c5 to c8. */
 const run3 = await presetNamed('run3');
 const at = nodeId;
 const waiting = [...run3.configuration.learners, ...run3.configuration.clients];

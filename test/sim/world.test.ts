@@ -1,4 +1,4 @@
-/** The simulated world itself: its time, disks, pauses and crashes, and the fate of messages during them. */
+/** The simulated world itself: its time and disks, and what pauses and crashes do to nodes and their messages. */
 import { describe, expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';

@@ -1,6 +1,5 @@
 /**
- * The diagram in a real terminal: live on a simulated cluster, on its recording, and compared with the output of
- * export.
+ * The diagram in a real terminal, for a running simulation and for its recording. It must match what `export` prints.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

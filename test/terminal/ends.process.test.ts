@@ -78,7 +78,8 @@ describe('the terminal is restored', () => {
     const terminal = kept(openInShell(script, size));
     await terminal.until(/\d+ clusters/);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');
-    // If raw mode was not on yet, the shell is faster than the guard process and prints on the alternate screen.
+    // If raw mode was not on yet, the shell has no reason to wait for the guard process to restore the terminal. It
+    // then prints on the alternate screen.
     const isMainScreen = (): boolean => terminal.emulator.buffer.active.type === 'normal';
     await terminal.until(/^/, () => terminal.written().includes('given back') && isMainScreen());
     expectRestored(terminal);

@@ -1,6 +1,6 @@
 /**
- * Faults by hand in a real terminal: promises of a live cluster are held, released one by one, and the network is
- * repaired.
+ * Injects faults by hand in a real terminal: holds the promises of a live cluster, releases them one by one, and
+ * repairs the network.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Terminal } from './terminal.js';
@@ -8,7 +8,7 @@ import { expectRestored, openProgram } from './terminal.js';
 
 let terminal: Terminal;
 
-/** Types a command. Waits for the prompt first, since keys in one chunk could arrive before the screen has changed. */
+/** Types a command. Waits for the prompt first, since keys sent together could arrive before the screen has changed. */
 async function command(text: string): Promise<void> {
   terminal.press(':');
   await terminal.until(/^ : /m);
@@ -36,7 +36,7 @@ describe('run3 at 80 x 24', () => {
   });
 
   test('promises are held: the next decree stays open, and the messages wait in a list', async () => {
-    // Uses the arrow that the screen shows, to check that the bundle's regular expressions still match it.
+    // Uses the arrow that the screen shows, to check that the command parser still matches it after bundling.
     await command('hold promise acceptors → p0');
     await terminal.until(/promise messages from \S+ to p0 are held/);
     terminal.press('\u001b');
@@ -60,7 +60,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/All network faults have ended\./);
     await command('release all');
     await terminal.until(/decree 1 [\s\S]*decided \d+, known to (\d) of \1/);
-    // Messages may have been held after `release all` listed them. Their resends get through.
+    // `release all` misses messages that were held just after it took its list. Their resends get through.
     await terminal.untilNot(/fault: B/);
   });
 

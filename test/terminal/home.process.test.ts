@@ -1,4 +1,4 @@
-/** The home screen in a real terminal: every kind of entry is opened and left again, in the long run at three sizes. */
+/** The home screen in a real terminal: every kind of entry is opened and left. PAXOS_TUI_LONG uses three sizes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

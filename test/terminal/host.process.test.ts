@@ -91,7 +91,7 @@ test.runIf(process.platform === 'linux')(
       const words = ['host', '--bin', misfit, '-w', 'echo', '--node-count', '3', '--', 'forks'];
       const terminal = openProgram(words, { columns: 80, rows: 24 }, { TMPDIR: folder });
       // There are 12 processes: three programs with two children each, the dashboard and two guards. The dashboard is
-      // killed while they start, or afterwards.
+      // killed while the others start, or afterwards.
       const there = random.between(3, 12);
       while (processesWith(`TMPDIR=${folder}`).length < there) await delay(1);
       await terminal.close();

@@ -1,6 +1,6 @@
 /**
- * The playground in a real terminal: a case is played to its end, undone, continued freely and saved, and the terminal
- * is restored.
+ * The playground in a real terminal: an example scenario is played to its end, undone, continued freely and saved, and
+ * the terminal is restored.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * Random input in a terminal: any key, word, paste, size and incomplete escape sequence, on every screen. The program
- * must still answer, keep its rows within the screen, show no text that only a programmer understands, and restore the
- * terminal. With PAXOS_TUI_LONG=1 the test takes an hour, and reports the slowest answers.
+ * Random input in a terminal: keys, words, pastes, resizes and incomplete escape sequences, on every screen. The
+ * program must still answer, keep its rows within the screen, show no text that only a programmer understands, and
+ * restore the terminal. With PAXOS_TUI_LONG=1 the test takes an hour, and reports the slowest answers.
  */
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -60,7 +60,7 @@ function play(terminal: Terminal, random: Random): void {
 
 const [takesTerminal, releasesTerminal] = ['\u001b[?1049h', '\u001b[?1049l'];
 
-/** Waits until the program has handled all keys, and checks its screen. Returns true if the keys have quit it. */
+/** Waits until the program has handled all keys, and checks its screen. Returns true if the program has quit. */
 async function expectAnswer(terminal: Terminal, rows: number): Promise<boolean> {
   // A program that has read ctrl-z releases the terminal, and stops until it gets SIGCONT.
   const waking = setInterval(() => {
@@ -77,8 +77,8 @@ async function expectAnswer(terminal: Terminal, rows: number): Promise<boolean> 
 }
 
 /**
- * Returns a frame that answers ctrl-l, and so comes after all earlier keys. Frames that answer a resize or SIGCONT look
- * the same, but prove nothing, since the program may draw them before it reads the keys.
+ * Returns the frame drawn for ctrl-l, which comes after all earlier keys. Frames drawn for a resize or SIGCONT look the
+ * same but prove nothing, since the program may draw them before it reads the keys.
  */
 async function drawAfterKeys(terminal: Terminal, rows: number): Promise<string> {
   let from = 0;
@@ -90,7 +90,8 @@ async function drawAfterKeys(terminal: Terminal, rows: number): Promise<string> 
     return wholeFrameIn(output(), rows) ?? '';
   };
   await wholeFrameAfter(() => terminal.resize(columns, rows));
-  // The tilde ends most escape sequences that were cut in two. The others swallow keys until they time out.
+  // The tilde ends most escape sequences that were cut in two. The remaining sequences swallow keys until they time
+  // out.
   const ask = (): void => terminal.press('~\u000c');
   const askingAgain = setInterval(ask, askAgainMs);
   void terminal.exited.then(() => clearInterval(askingAgain));
@@ -112,7 +113,7 @@ function wholeFrameIn(output: string, rows: number): string | undefined {
   return Math.max(...drawnRows) === rows ? frame : undefined;
 }
 
-/** The terminal would hide the end of such rows, so they are looked for in the output, not on the screen. */
+/** Finds overlong rows in the raw output. On the screen, the terminal would hide their ends. */
 const rowsWiderThan = (width: number, frame: string): readonly string[] =>
   frame.split(/\u001b\[\d+;1H/).filter((row) => stringWidth(row) > width);
 

@@ -1,4 +1,4 @@
-/** `run2` in a real terminal, from the home screen back to the shell; in the long run also at a large size. */
+/** `run2` in a real terminal, from the home screen back to the shell. PAXOS_TUI_LONG adds a large terminal. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openProgram } from './terminal.js';

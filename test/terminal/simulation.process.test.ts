@@ -15,7 +15,7 @@ const size = { columns: 100, rows: 30 };
 
 let terminal: Terminal;
 
-/** Reads the number of the shown event and the total from the screen. */
+/** Parses "event N of M" from the screen. */
 function place(): { readonly event: number; readonly total: number } {
   const [, event, total] = /event (\d+) of (\d+)/.exec(terminal.screen().join('\n')) ?? [];
   return { event: Number(event), total: Number(total) };

@@ -1,4 +1,4 @@
-/** Random keys and sizes in quick succession. Afterwards the screen must equal a completely new drawing. */
+/** Random key presses and resizes in quick succession. Afterwards the screen must equal a full redraw. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { seededRandom } from '../../src/faults/random.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, mainPath, openProgram } from './terminal.js';
 
-/** Keys that do not quit. They cannot change a recording, so the screen changes only in response to input. */
+/** Keys that do not quit. None can set a recording in motion, so the screen stays still once the input stops. */
 const keys = [
   ...[
     'j',
@@ -53,7 +53,7 @@ const panes = /^ run [\s\S]*\n.* help$/;
 
 /**
  * Closes any overlay, and waits until all earlier keys and resizes are handled. It avoids Esc, which would merge with
- * the next key into an escape sequence. A colon, ctrl-u and Enter close every input line, help and page.
+ * the next key into an escape sequence. Typing a colon, ctrl-u, then Enter closes any prompt, help screen or page.
  */
 async function settle(terminal: Terminal, seed: number): Promise<void> {
   terminal.press(`:\u0015\r:settled${seed}`);

@@ -38,7 +38,7 @@ type Size = { readonly columns: number; readonly rows: number };
 export const openProgram = (args: readonly string[], size: Size, env: { readonly [name: string]: string } = {}) =>
   openTerminal(process.execPath, [mainPath, ...args], size, env);
 
-/** Runs the program in a shell script, which can query the terminal's modes before and after it. */
+/** Wraps the program in a shell script, which can query the terminal's modes before and after the program runs. */
 export const openInShell = (script: string, size: Size) =>
   openTerminal('/bin/sh', ['-c', script.replaceAll('PAXOS_TUI', `${process.execPath} ${mainPath}`)], size, {});
 

@@ -1,4 +1,4 @@
-/** The tour in a real terminal. The keys that each task names complete it, from the first step to the last. */
+/** The tour in a real terminal, from the first step to the last. Each task is solved with the keys that it names. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { logTourSteps, tourSteps } from '../../src/tui/tour/steps.js';
 import { expectRestored, openProgram, type Terminal } from './terminal.js';

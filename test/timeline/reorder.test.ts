@@ -1,4 +1,4 @@
-/** Reports of many processes with different delays are sorted by their time. */
+/** Reports from many processes arrive with different delays, and are sorted by their timestamps. */
 import { expect, test } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { ReorderBuffer } from '../../src/timeline/feed.js';

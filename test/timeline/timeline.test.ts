@@ -1,4 +1,4 @@
-/** Going back in a run. The state after any event equals a new computation from all events up to it. */
+/** Going back in a run. The state at any event must equal the state recomputed from the start. */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
@@ -45,7 +45,7 @@ function timelineOf(
   return timeline;
 }
 
-/** Computes the state after `event` from the first record on, without checkpoints. */
+/** Computes the state after `event` by replaying from the first record, without checkpoints. */
 function freshAt(records: readonly TraceRecord[], event: number) {
   const { eventLog, messages, judge } = folds();
   const cluster = createClusterView();

@@ -1,4 +1,4 @@
-/** Steps forward in a simulation. They are limited, wait until all records are processed, and stop at Esc. */
+/** Stepping forward in a simulation. An advance is bounded, waits for all pending records, and stops at Esc. */
 import { beforeAll, expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { Preset } from '../../src/schema/preset.js';

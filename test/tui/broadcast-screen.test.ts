@@ -13,7 +13,7 @@ const [c1, p1, a1, l1] = [
   nodeInGroup('acceptors', 1),
   nodeInGroup('learners', 1),
 ];
-/** The run at normal pace. All values are learned by this time. */
+/** The run at normal pace. All values are learned within 60 s. */
 const whole = await feedAt('multicast', 60_000);
 const facts = factsOf(whole);
 const begun = await feedAt('multicast-catch-up', 1_000);

@@ -1,4 +1,4 @@
-/** The packages that draw give the same result with and without the changes of the build (changed-packages.mjs). */
+/** The build patches the rendering packages (changed-packages.mjs). Their output must be the same with the patches. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -48,7 +48,7 @@ test('rows with colours, wide characters and clipped ends are drawn the same', (
   );
 });
 
-/** Returns the heap growth after measuring many different texts, as counters produce them in a long run. */
+/** Returns the heap growth after measuring many different texts, like those that a running counter produces. */
 function megabytesKept({ measureAndCut }: Packages): number {
   const before = usedHeapMegabytes();
   for (let count = 0; count < 20_000; count++) measureAndCut(`${count} records read`);

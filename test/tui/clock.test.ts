@@ -1,4 +1,4 @@
-/** Keys and commands that go to other events of a run, and the complete screen after each of them. */
+/** Keys and commands that move through a run's events, and the complete screen after each move. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

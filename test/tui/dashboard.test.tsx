@@ -13,7 +13,7 @@ function Broken(): never {
   throw new Error('broken on purpose');
 }
 
-/** Returns the screen as the user sees it: the frame from Ink with the painted rows inserted. */
+/** Returns the screen as the user sees it: Ink's frame, plus the rows that are drawn directly, without React. */
 function screenAt(state: State, feed: RecordFeed): readonly string[] {
   const [facts, canvas] = [factsOf(feed), new ScreenCanvas()];
   const panes = createLivePanes(feed.eventLog, feed.messages, feed.turns);

@@ -1,4 +1,7 @@
-/** The diagram in place of log and messages: its content at each size, its keys, and the same output from `export`. */
+/**
+ * The diagram that replaces the log and message panes: its content at each size, and its keys. `export` must print the
+ * same diagram.
+ */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { textDiagramOf } from '../../src/cli/recordings/export-text.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

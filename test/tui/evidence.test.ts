@@ -1,4 +1,4 @@
-/** Navigation from a verdict to the events that prove it, with the facts that the store computes for past events. */
+/** Navigation from a verdict to the events that prove it. It uses the real store, which computes each past state. */
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** Network faults are converted to rules and back. A single fault can be removed without the others. */
+/** Network faults are converted to rules and back. Removing one fault leaves the others in place. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';

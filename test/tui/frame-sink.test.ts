@@ -1,4 +1,4 @@
-/** The properties of the output stream that Ink reads. */
+/** The output stream given to Ink must have the properties that Ink reads. */
 import { expect, test } from 'vitest';
 import { createFrameSink } from '../../src/tui/dashboard.js';
 

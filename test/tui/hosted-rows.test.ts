@@ -1,6 +1,6 @@
 /**
- * The node table of a hosted run. Programs and clients have a row from the start, and services once a program uses
- * them.
+ * The node table of a hosted run. Programs and clients have a row from the start, while a service gets one only when a
+ * program uses it.
  */
 import { tableOrder } from '../../src/views/node-cells.js';
 import { expect, test } from 'vitest';

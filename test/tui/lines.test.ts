@@ -1,4 +1,4 @@
-/** The cursors in log and messages, and keys that act only on the focused pane. */
+/** The cursors in the log and message panes, and keys that act only on the focused pane. */
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { RecordFeed } from '../../src/timeline/feed.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
@@ -91,7 +91,7 @@ describe('keys that act only on the focused pane', () => {
     const { messages, eventLog } = store.panes;
     expect(new Set(messages.matchingItems().map(({ message }) => message.type))).toEqual(new Set(['rejected']));
     expect(eventLog.matchingItems().length).toBeGreaterThan(0);
-    // Esc clears the filter of the pane in focus first.
+    // The first Esc clears only the focused pane's filter.
     expect(press(store, 'esc').state).toMatchObject({ eventLog: { filter: '' }, messages: { filter: 'rejected' } });
   });
 

@@ -1,6 +1,6 @@
 /**
- * Statements of the screen about certainty in a replicated log: the reason why a slot is decided, the properties that
- * are not checked, and events that were not recorded.
+ * What the screen says is certain about a replicated log, and what is not: why a slot is decided, which properties are
+ * unchecked, and which events were not recorded.
  */
 import { describe, expect, test } from 'vitest';
 import { currentPage, plainPageText } from '../../src/tui/pages/page.js';

@@ -24,7 +24,7 @@ const textOf = (state: State, feed = whole): string =>
 const typed = (state: State, text: string): State =>
   press(state, facts, ...[...text].map((character) => (character === ' ' ? 'space' : character))).state;
 
-/** Proposes an operation with p. Returns the request, or the error message. */
+/** Proposes an operation with the `p` key. Returns the request, or the error message. */
 function proposed(text: string, state: State = stateAt(100, 30)): unknown {
   const { state: after, commands } = press(typed(press(state, facts, 'p').state, text), facts, 'enter');
   const [command] = commands;

@@ -1,4 +1,4 @@
-/** A recording that stays in its file gives the same results as one in memory, for every event and every question. */
+/** A recording that stays in its file gives the same results as one in memory, at every event and for every query. */
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Small, so that records are read again from the file, and rows are evicted and reloaded, many times. */
+/** Small, to force many rereads from the file and many evictions and reloads of rows. */
 const checkpointSpacing = 300;
 const decreeIndexSpacing = 200;
 

@@ -1,6 +1,6 @@
 /**
- * The screen is accurate at every event. It shows that a value is chosen before any node knows it, which nodes know the
- * decision, and why there is no decision.
+ * The screen is accurate at every event. It shows a value as chosen even before any node knows. It also shows which
+ * nodes know the decision, or why there is none.
  */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';

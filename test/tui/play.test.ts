@@ -27,7 +27,7 @@ const sizes: readonly (readonly [number, number])[] = [
   [40, 10],
 ];
 
-/** A store with an open playground, as in the dashboard. Commands that neither handles are collected in `outside`. */
+/** A store with an open playground, as in the dashboard. `outside` collects the commands meant for other parts. */
 class Hand {
   readonly playground: Playground;
   readonly store: Store;
@@ -248,7 +248,7 @@ describe('leaving and asking', () => {
     const hand = walking(120, 60).press('5').press('\r'.repeat(16));
     const text = hand.rows().join('\n');
     expect(text).toMatch(/^Amy +Ben +Cal +Dan +Eva$/m);
-    expect(text).toMatch(/^●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two of them were dropped by hand.
+    expect(text).toMatch(/^●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two messages were dropped by hand.
     expect(text).toMatch(
       /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in 1\.Amy; nobody knows this yet ═/m,
     );

@@ -1,4 +1,4 @@
-/** Rows for terminals that count columns differently, and for those with only ASCII characters. */
+/** Rows for terminals that disagree with us on character widths, and for ASCII-only terminals. */
 import xterm from '@xterm/headless';
 import { expect, test } from 'vitest';
 import { asciiRow, withCursorPositions, diffRows } from '../../src/tui/terminal/screen.js';

@@ -1,4 +1,4 @@
-/** States and facts for tests of keys and panels: a moment of a simulated run in a dashboard of any size. */
+/** Fixtures for tests of keys and panels. They show any moment of a simulated run, at any terminal size. */
 import { stripVTControlCharacters } from 'node:util';
 import { Box, renderToString } from 'ink';
 import type { ReactNode } from 'react';
@@ -37,7 +37,7 @@ export async function presetNamed(name: string): Promise<Preset> {
   return loaded.preset;
 }
 
-/** A feed whose records are folded at once. */
+/** Returns a feed that has already processed all the records. */
 export function feedOf(records: readonly TraceRecord[]): RecordFeed {
   const feed = new RecordFeed(
     () => {},
@@ -153,7 +153,7 @@ function pastPanesOf(state: State, feed: RecordFeed): LivePanes {
   return past.panes;
 }
 
-/** Every row of the screen with the panes on it. */
+/** Returns all rows of the screen, including the panes' content. */
 export function screenOf(
   state: State,
   feed: RecordFeed,
@@ -193,8 +193,8 @@ export const helpRows = (offset: number, columns: number, rows: number): readonl
   drawn(<Help query="" screen="run" {...{ offset, columns, rows }} glyphs={unicodeGlyphs} />, columns);
 
 /**
- * Returns the screens that have too few or too many rows, or a row that is too wide. The sizes take turns from one
- * sequence of keys to the next. The long run draws all sizes after each sequence.
+ * Returns the screens that have too few or too many rows, or a row that is too wide. By default, the key sequences
+ * rotate through the terminal sizes. With PAXOS_TUI_LONG, each sequence is drawn at every size.
  */
 export function misfitsOf(feed: RecordFeed, selected: NodeId, keySequences: readonly (readonly string[])[]): unknown[] {
   const facts = factsOf(feed);

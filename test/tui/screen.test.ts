@@ -1,6 +1,4 @@
-/**
- * Writing to the terminal: the bytes that reach it, and its restoration. A real file takes the place of the terminal.
- */
+/** Writing to the terminal: which bytes reach it, and how it is restored. A real file stands in for the terminal. */
 import { EventEmitter } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

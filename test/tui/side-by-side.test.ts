@@ -1,4 +1,4 @@
-/** Two blocks of text. They are beside each other, or below each other if there is no room. */
+/** Two blocks of text are placed side by side, or stacked if there is no room. */
 import { expect, test } from 'vitest';
 import { sideBySide, widthOf } from '../../src/tui/terminal/width.js';
 

@@ -1,6 +1,6 @@
 /**
- * The times at which the dashboard draws: the whole screen with React or only the painted rows, and immediately after a
- * key press. The test controls the time.
+ * When the dashboard redraws, and whether it renders the whole screen with React or only repaints rows. A key press is
+ * drawn immediately. The test controls the clock.
  */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';

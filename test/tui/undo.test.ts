@@ -1,6 +1,6 @@
 /**
- * Faults by command and by key on a run that other users also change: the requests that are sent, and those that undo
- * them.
+ * Injecting faults by command or by key: the requests that are sent, and the requests that undo them. Other users may
+ * change the same cluster meanwhile.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

@@ -29,7 +29,7 @@ const records: TraceRecord[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-whole-log-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Faults that make the outcomes of messages occur in a different order than their sends. */
+/** Faults that make messages arrive or get lost in a different order than they were sent. */
 const troubles: FaultRule = {
   from: null,
   to: null,
@@ -166,7 +166,7 @@ describe.each([
         if (store.state.notice?.tone === 'warning') break;
         const { chosen } = store.panes.messages;
         found.push(chosen?.id);
-        // The message still matches the search words at the shown event.
+        // As of the event now on the screen, the message still matches the search words.
         expect(chosen !== null && messageHasWords(chosen, words, store.facts)).toBe(true);
       }
       return found;
@@ -253,7 +253,7 @@ test('Esc stops saving the log, and the notice says how many lines were written'
   store.handleKeyPresses([{ type: 'key', name: 'esc', text: null }]);
   const { isSaved, text } = await saving;
   expect(isSaved).toBe(false);
-  // A slow machine has written fewer by then.
+  // The number of lines written before Esc takes effect depends on the machine's speed.
   const [, count = '', path = ''] = /^Saved only ([\d,]+) lines? to (.*)\.$/.exec(text) ?? [];
   const written = readFileSync(path, 'utf8').split('\n').slice(0, -1);
   expect(Number(count.replaceAll(',', ''))).toBe(written.length);

@@ -1,4 +1,4 @@
-/** The usage of each application: its operations, their completion, and the names that completion remembers. */
+/** The usage of each application: its operations, and tab completion of operations and of remembered names. */
 import { describe, expect, test } from 'vitest';
 import { appNames } from '../../src/paxos/app.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';

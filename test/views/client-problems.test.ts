@@ -1,4 +1,4 @@
-/** The reason why a client cannot be asked, in one sentence. It is the same for live and simulated clusters. */
+/** The one-sentence reason why a client cannot take a request. It is the same for live and simulated clusters. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/configuration.js';

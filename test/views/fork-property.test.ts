@@ -1,6 +1,6 @@
 /**
- * A view that is forked at any event continues as a new one would, and its original does not change. They share no data
- * that changes. The runs have all kinds of faults, and held messages that are released.
+ * A view can be forked (copied) at any event. The fork must behave like a view that processed all records itself, and
+ * must not change the original. The test runs include all kinds of faults, and the release of held messages.
  */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -32,7 +32,7 @@ type Fold<State> = {
   readonly seen: (state: State) => unknown;
 };
 
-/** A check of one view. The function hides the type of the view's state. */
+/** A check of one view. It does not mention the view's state type, so checks of different views fit in one table. */
 type Check = (records: readonly TraceRecord[], at: number) => void;
 
 function checkOf<State>({ fresh, fold, fork, seen }: Fold<State>): Check {
@@ -154,7 +154,10 @@ function disturbed(preset: Preset, seed: number): readonly TraceRecord[] {
   return toldLate(records, nodeId(0));
 }
 
-/** Returns true for a received promise or vote, or a pre-emption. Later records change the state that these leave. */
+/**
+ * Whether this is a received promise or vote, or a pre-emption. These are good points to fork, since they create state
+ * that later records mutate.
+ */
 const tells = (record: TraceRecord): boolean =>
   record.kind === 'step' &&
   ((record.input.type === 'message' && ['promise', 'accepted'].includes(record.input.message.type)) ||

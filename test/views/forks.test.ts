@@ -20,7 +20,7 @@ async function presetNamed(name: string): Promise<Preset> {
   return loaded.preset;
 }
 
-/** Returns run3 with clients that have no value, so that nothing may have been submitted yet. */
+/** Returns run3 with clients that have no value. This allows states in which nothing has been submitted yet. */
 async function silentRun3(): Promise<Preset> {
   const preset = await presetNamed('run3');
   return { ...preset, clients: preset.clients.map((client) => ({ ...client, value: null })) };

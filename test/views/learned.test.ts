@@ -1,6 +1,6 @@
 /**
- * The learned values of a broadcast compared with the submitted ones, and the three checks of the course. Each check
- * has a test in which it fails.
+ * Compares the learned values of a broadcast with the submitted ones, using the course's three checks. Each check has a
+ * test in which it fails.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

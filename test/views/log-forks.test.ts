@@ -1,6 +1,6 @@
 /**
- * A view of a replicated log that is forked at any event continues as a new one would, and its original does not
- * change.
+ * Forks (copies) the views of a replicated log at any event. A fork must behave like a view that processed all records
+ * itself, and must not change the original.
  */
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';

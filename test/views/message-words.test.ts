@@ -1,4 +1,4 @@
-/** Messages have the names from the papers in all texts for users. */
+/** All user-facing texts call messages by their names in the Paxos papers. */
 import { expect, test } from 'vitest';
 import { formatBallot } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';

@@ -1,4 +1,4 @@
-/** The milestones of a run. Each kind is found once, and none twice. */
+/** The milestones of a run. Each kind is found exactly once. */
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { loadPreset } from '../../src/preset/load.js';

@@ -1,4 +1,7 @@
-/** Results and reasons are stored data that must not change. Users are shown plainer words for them. */
+/**
+ * Command results and reasons for ignoring a message are stored data that must not change. Users are shown plainer
+ * words for them.
+ */
 import { expect, test } from 'vitest';
 import { parseMembershipChange } from '../../src/paxos/log/membership.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';

@@ -1,4 +1,4 @@
-/** The cost of a run of hosted programs. The times are those of the requests, and messages of clients do not count. */
+/** The cost of a run of hosted programs: latencies of requests, and messages between nodes (not those of clients). */
 import { expect, test } from 'vitest';
 import { RunCostFold, runCostLines } from '../../src/views/run-cost.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
@@ -36,17 +36,17 @@ test('a value has spread once the latest read of every node shows it', () => {
       { type: 'read_ok', messages },
     ] as const;
   const records = traceOf('broadcast', [
-    [{ type: 'broadcast', message: 7 }, { type: 'broadcast_ok' }], // Asked at 1 ms and acknowledged at 2 ms, by n1.
-    read([]), // From 3 ms on, by n2.
+    [{ type: 'broadcast', message: 7 }, { type: 'broadcast_ok' }], // n1 is asked at 1 ms, acknowledges at 2 ms.
+    read([]), // This read goes to n2 at 3 ms.
     read([7]),
-    read([]), // From 7 ms on.
+    read([]), // This read starts at 7 ms.
     read([7]),
     read([7], { final: true }),
   ]);
   for (const record of [...records.slice(0, 3), sending(2), ...records.slice(3), sending(20)]) cost.fold(record);
   const time = (ms: number) => ({ medianMs: ms, p95Ms: ms, p99Ms: ms, maxMs: ms });
-  // One message between nodes for five requests. The other receiver is a client, and the last send is too late to
-  // count.
+  // One message between nodes for five requests. `sending(2)` goes to a node and to a client, and only the node counts.
+  // `sending(20)` is too late to count.
   expect(cost.cost()).toEqual({ messagesPerRequest: 0.2, answers: time(1), shownByAll: time(5) });
 });
 

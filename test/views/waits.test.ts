@@ -1,4 +1,4 @@
-/** Waits are read from timers in the trace: who waits, for what, and for how long at most. */
+/** The timers in the trace show who waits, for what, and for how long at most. */
 import { expect, test } from 'vitest';
 import { paces } from '../../src/faults/pace.js';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -23,7 +23,7 @@ function recordsOf(session: WorldSession): readonly TraceRecord[] {
 }
 
 test.each([
-  // Both clients of a duel ask the other proposer after a while.
+  // In `duel`, each client starts with its own proposer, and asks the rival after a while.
   ['duel', null, ['p0 resends in', 'p1 backs off', 'c6 retries in', 'c6 asks p1 in', 'c7 asks in', 'c7 asks p0 in']],
   ['replicas', 0, ['r0 resends in', 'r1 election in', 'c3 retries in']],
   ['multicast', 1, ['p2 asks in', 'c1 retries in']],

@@ -26,7 +26,7 @@ import { formatList, formatNodes, formatProposal, restartText } from '../words.j
 
 type NodeLabel = (node: NodeId) => string;
 
-/** Maximum number of nodes that are named. For more, only their number is shown. */
+/** Maximum number of nodes to list by name. Longer lists are shown as a count. */
 const namedNodesMax = 4;
 
 const manyNodes = (nodes: readonly NodeId[], label: NodeLabel): string =>
@@ -129,7 +129,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
         `wins election ${effect.election}: its nomination as leader was passed from node to node and has come back`,
       );
     case 'started':
-      // Only the sentence of the leader is at level info, since all other nodes receive the same message.
+      // Every node receives the same message, so only the leader logs it at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
       return warning(`gets no answer from ${label(effect.node)} during the leader election, and skips that node`);
@@ -285,7 +285,7 @@ function unansweredMessageSentence(
   }
 }
 
-// Sentences about sent messages. Repeated ones are at level debug.
+// Sentences about sent messages. Resends are logged at level debug.
 
 function sendSentence({ to, message }: SendEffect, record: StepRecord, context: SentenceContext): Sentence | null {
   const { label, ballotText } = context;
@@ -298,8 +298,8 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
-      // Role messages are first sent in the step that wins the election, and START in the step that starts the node. In
-      // any other step they are resends.
+      // A role message is a resend unless this step wins the election. START is a resend unless this step starts the
+      // node.
       return hasEffect(record, 'elected')
         ? info(`gives ${manyNodes(to, label)} their roles`)
         : repeatedMessageSentence(to, message, context);
@@ -368,9 +368,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. A correct node persists it when it first sends it, so a resend is
- * a step that persists nothing. Since a broken node may never persist, `voteTracker` must also have seen the message
- * before.
+ * Whether the node is resending this promise or vote. A correct node persists only on the first send, so a step that
+ * persists nothing is a resend. A broken node may skip persisting even the first time, so `voteTracker` must also have
+ * seen the message before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -124,8 +124,8 @@ export class PendingSubmissions {
   }
 
   /**
-   * Updates the pending values from a step. Call it only after the step's sentences were written, since they need the
-   * values from before the step.
+   * Updates the pending values. Call it only after the step has been described in the event log, since that description
+   * needs the earlier values.
    */
   fold({ node, input, effects }: StepRecord): void {
     if (input.type === 'boot') this.open.delete(node);

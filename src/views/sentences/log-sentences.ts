@@ -1,7 +1,4 @@
-/**
- * Sentences about leaders, proposals, decisions and members. Both replicas of a log and nodes of an atomic broadcast
- * use them.
- */
+/** Sentences about leaders, proposals, decisions and members, shared by replicated logs and atomic broadcasts. */
 import { type BallotFormatter, isSameBallot, type NodeId } from '../../paxos/ballot.js';
 import { noOp } from '../../paxos/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../paxos/effect.js';
@@ -363,11 +360,11 @@ const snapshotText = ({
   `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
   `(checksum of their commands: ${formatDigest(history)})`;
 
-// Sentences about protocol events and counts. Nodes report these instead of steps at the coarser trace levels.
+// Sentences for the coarser trace levels, where nodes report protocol events and counts instead of steps.
 
 /**
- * Describes protocol events. Sentences about proposed, accepted and applied slots have level debug: there are many
- * slots, and these events do not contain the slots' values.
+ * Describes protocol events. Proposed, accepted and applied slots are logged at level debug, because they are frequent
+ * and their events do not include the values.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

@@ -74,7 +74,7 @@ export function faultsSentence(
   return texts.length === 0 ? 'the network has no faults' : `the network ${texts.join('; ')}`;
 }
 
-/** Returns a text such as "separates {p0, a3} and {p1, a4}". The text is empty without groups. */
+/** Returns a text such as "separates {p0, a3} and {p1, a4}". It is empty if there are no groups. */
 function groupsText(groups: FaultSettings['groups'], label: (node: NodeId) => string): string {
   if (groups.length === 0) return '';
   return `separates ${formatList(groups.map((group) => `{${formatNodes(group, label)}}`))}`;

@@ -43,7 +43,7 @@ export function replicaSentences(
   ].filter((sentence) => sentence !== null);
 }
 
-/** Returns a sentence at level info. Polls of chat clients for new messages are at level debug. */
+/** Returns a sentence at level info, or at level debug if a chat client is just polling for new messages. */
 const infoUnlessPoll = (operation: string, text: string): Sentence =>
   isChatPoll(operation) ? debug(text) : info(text);
 

@@ -83,7 +83,7 @@ describe('why nothing is decided', () => {
     const preset = presetOf(small, { clients: [{ node: c6, value: null, proposerIndex: 0, afterMs: 0 }] });
     expect(stuck(started(preset))).toBe('no client has a value: propose one with p');
     expect(stuck(started(preset).exits(c6))).toBe('no client has a value: c6 is down');
-    expect(stuck(started())).toBeNull(); // Its client is about to submit one.
+    expect(stuck(started())).toBeNull(); // Its client is about to submit a value.
   });
 
   test('too few acceptors can vote, and the reason is given for each of the others', () => {
@@ -109,7 +109,7 @@ describe('why nothing is decided', () => {
   test('all proposers or all learners are down', () => {
     expect(stuck(busy().exits(p0).exits(p1))).toBe('no proposer can propose: p0 and p1 are down');
     expect(stuck(busy().exits(l5).exits(c6))).toBe('no learner can learn: l5 is down');
-    expect(stuck(busy().exits(l5))).toBeNull(); // The client asks the proposers.
+    expect(stuck(busy().exits(l5))).toBeNull(); // The client can still learn from the proposers.
   });
 
   test('all messages are lost', () => {

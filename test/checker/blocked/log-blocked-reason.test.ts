@@ -1,4 +1,4 @@
-/** The sentence that says what blocks a replicated log, and whether all operations were answered. */
+/** Two reports on a replicated log: what blocks it, and whether all operations were answered. */
 import { describe, expect, test } from 'vitest';
 import { createExpectation } from '../../../src/checker/expectation.js';
 import { BlockedReason } from '../../../src/checker/blocked/blocked-reason.js';
@@ -27,7 +27,7 @@ function up(): LogScript {
 const cut = (groups: readonly (readonly NodeId[])[]) =>
   ({ kind: 'faults', settings: { seed: 1, rules: [], groups } }) as const;
 
-/** Holds the status messages from r1 to r0, and one has arrived. */
+/** Adds a rule that holds status messages from r1 to r0, and a record of one held message. */
 function holdStatus(script: LogScript): void {
   const rules = [{ ...noFault, from: r1, to: r0, types: ['replica-status'] as const, isHeld: true }];
   script.supervisor({ kind: 'faults', settings: { seed: 1, rules, groups: [] } });

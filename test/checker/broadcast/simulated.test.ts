@@ -1,6 +1,6 @@
 /**
- * The checker on random schedules of an atomic broadcast. It finds no violation at both trace levels, in other orders
- * of the records, and without the last records of killed nodes.
+ * The checker on random schedules of an atomic broadcast. It must never report a violation: at either trace level, with
+ * the records reordered, or with the last records of killed nodes missing.
  */
 import { expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../../src/faults/random.js';
@@ -19,7 +19,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** Reasons for an unknown verdict that are expected if kills lost both records of a vote or a submission. */
+/** Expected reasons for an unknown verdict, when all records of a vote or submission were lost with killed nodes. */
 const isLost =
   /the recording does not show|may have voted in steps that are missing|false alarm, because some steps of/;
 

@@ -1,4 +1,4 @@
-/** Every property of an atomic broadcast finds the traces that violate it. */
+/** For each property of an atomic broadcast, the checker detects traces that violate it. */
 import { describe, expect, test } from 'vitest';
 import { broadcastPropertyNames } from '../../../src/checker/log/property-names.js';
 import { verdictOf } from '../verdict-of.js';

@@ -1,6 +1,6 @@
 /**
- * The certificate of a value: the voters and their promises, the reports that bound the proposer, and the client that
- * submitted the value.
+ * The certificate of a value: the voters and their promises, the earlier votes that forced the proposer's choice, and
+ * the client that submitted the value.
  */
 import { describe, expect, test } from 'vitest';
 import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
@@ -35,7 +35,7 @@ const sentencesOf = ({ records }: TraceScript): readonly string[][] =>
     .certificatesOf(decree)
     .map((each) => certificateParts(each, small).flatMap(({ sentences }) => sentences));
 
-/** Only `holders` accept 1.0 = x from p0. Also returns the votes that a3 and a4 will report in their promises. */
+/** Only `holders` accept x at p0's ballot 1.0. Returns the script, and the votes that a3 and a4 will report. */
 function interrupted(...holders: readonly NodeId[]): {
   script: TraceScript;
   reports: Parameters<typeof promisesOf>[1];
@@ -142,7 +142,7 @@ describe('the certificate of an adopted value', () => {
     const votes = [script.accepts(a3, last, '3.0', 'x'), script.accepts(a4, last, '3.0', 'x')];
     script.counts(l5, votes, 'decide', '3.0', 'x');
     const [certificate] = certify(script.records).certificatesOf(decree);
-    // The value was chosen when a2 and a3 accepted 1.0, before any node counted votes. So 1.0 is explained.
+    // The value was chosen when a2 and a3 accepted 1.0, before any node counted votes. So the certificate is for 1.0.
     expect(certificate?.proposal).toEqual(proposal('1.0', 'x'));
     expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('1.0')]);
   });

@@ -1,4 +1,4 @@
-/** The checks of the course on files with a deliberate mistake. The result names the wrong file and its line. */
+/** Runs the course's checks on files with a deliberate mistake. The result names the faulty file and line. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -12,7 +12,7 @@ type Files = { readonly [name: string]: string };
 
 const lines = (...values: readonly string[]): string => values.map((value) => `${value}\n`).join('');
 
-/** 7 is proposed by both clients, 5 twice by one. */
+/** Both clients propose the value 7, and the first client proposes 5 twice. */
 const proposed: Files = { prop1: lines('5', '7', '5', '12'), prop2: '7\n300\n41' };
 const whole = ['5', '7', '41', '5', '300', '7', '12'];
 

@@ -1,4 +1,4 @@
-/** Differences in the format of files, which explain why their values do not match. */
+/** Format differences that explain why the values in two files do not match. */
 import { expect, test } from 'vitest';
 import { fileFormatDifferences } from '../../../src/checker/course/misprints.js';
 import { parseValueFile } from '../../../src/checker/course/checks.js';

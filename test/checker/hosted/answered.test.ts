@@ -1,7 +1,4 @@
-/**
- * The expectation that hosted programs answer. A program that prints nothing violates no property, so this is checked
- * separately.
- */
+/** The check that hosted programs answer at all. It is separate, since a silent program violates no property. */
 import { expect, test } from 'vitest';
 import { createExpectation } from '../../../src/checker/expectation.js';
 import { type Exchange, traceOf } from './exchanges.js';

@@ -1,4 +1,4 @@
-/** Logs by key, as in Kafka: values that a poll must not return, and values that it may omit. */
+/** The Kafka-style workload, with one log per key: which values a poll must not return, and which it may omit. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { seededRandom } from '../../../src/faults/random.js';

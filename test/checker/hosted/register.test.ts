@@ -178,7 +178,7 @@ test('relevantAccesses() keeps only two operations of a long sequential history'
   expect(relevantAccesses(history, Number.POSITIVE_INFINITY)).toHaveLength(2);
 });
 
-/** Draws 14 operations with little concurrency. Most of their answers are correct for a register. */
+/** Generates 14 random operations with little concurrency. Most of their answers are correct for a register. */
 function drawLong(draw: (most: number) => number): readonly Access[] {
   let [values, held] = [0, 0];
   const words = Array.from({ length: 14 }, (_, at) => {

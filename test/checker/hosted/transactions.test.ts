@@ -84,7 +84,7 @@ const isEqual = (one: readonly number[], other: readonly number[]): boolean => o
 const writesOf = ({ steps }: Transaction, key: number): readonly number[] =>
   steps.flatMap(([kind, each, value]) => (kind !== 'r' && each === key ? [value as number] : []));
 
-/** Returns whether all reads of the transaction follow from this state and its own earlier steps. */
+/** Whether this state, plus the transaction's own earlier writes, explains all of the transaction's reads. */
 const readsFrom = ({ steps, outcome }: Transaction, state: State, hasLists: boolean): boolean =>
   outcome === 'open' ||
   steps.every(
@@ -140,7 +140,7 @@ const ordersOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
     ? [[]]
     : items.flatMap((item) => ordersOf(items.filter((each) => each !== item)).map((order) => [item, ...order]));
 
-/** Up to four transactions on two keys. Most reads see what some order of the transactions had written by then. */
+/** Up to four transactions on two keys. Most reads are consistent with some serial order. */
 function randomHistory(random: Random, hasLists: boolean): readonly Transaction[] {
   let value = 0;
   const count = random.between(2, 4);
@@ -180,7 +180,7 @@ function randomHistory(random: Random, hasLists: boolean): readonly Transaction[
   });
 }
 
-/** Returns whether each element that a committed transaction appended appears in some read. */
+/** Whether every committed append shows up in some read. */
 const isAllRead = (history: readonly Transaction[]): boolean => {
   const done = history.filter(({ outcome }) => outcome === 'done').flatMap(({ steps }) => steps);
   const seen = new Set(done.flatMap(([kind, , value]) => (kind === 'r' ? seenBy(value) : [])));

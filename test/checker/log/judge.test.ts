@@ -463,7 +463,7 @@ describe('broken logs are caught', () => {
       history = extendHistoryHash(history, number);
       histories.push(history);
       replicas.recordAppliedSlot(r0, slot(number), number, history, at(r0));
-      // Marks the slot as chosen, since the ledger keeps slots whose votes are not yet reported.
+      // Marks the slot as chosen so that the ledger can retire it. A slot without reported votes would be kept.
       Object.assign(slots.historyOf(slot(number)) ?? {}, { chosen: { digest: number } });
     }
     expect(slots.findHistory(0)).toBe(null);

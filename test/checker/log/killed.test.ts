@@ -129,8 +129,8 @@ describe('records that are lost with a killed process', () => {
 
 describe('the votes that a killed leader had counted', () => {
   /**
-   * The phase-2 quorum is all three replicas. r0 sends r2 a heartbeat that says that slot 0 is decided, and is killed
-   * before it reports that it counted the votes.
+   * The phase-2 quorum is all three replicas. r0 announces the decision of slot 0 in a heartbeat to r2, and is killed
+   * before it reports counting the votes.
    */
   function decidedByTheDead(level: TraceLevel, vote: 'told late' | 'never given'): readonly TraceRecord[] {
     const script = new LogScript({ quorums: { phase1: 1, phase2: 3 } });

@@ -15,7 +15,7 @@ const register: SequentialModel = {
     operation === 'r' ? { state, result: state } : { state: operation.slice(1), result: 'ok' },
 };
 
-/** "1:w3 1=ok 2:r 2=3": calls with a colon, answers with an equals sign. */
+/** Parses a history such as "1:w3 1=ok 2:r 2=3". A colon marks a call, and an equals sign marks an answer. */
 function eventsOf(text: string): readonly HistoryEvent[] {
   return text.split(' ').map((word): HistoryEvent => {
     const [id, operation] = word.split(':');
@@ -70,7 +70,10 @@ describe('histories of one register', () => {
   });
 });
 
-/** Brute force: is there an order of all answered and some of the open operations that keeps real time and results? */
+/**
+ * Brute force: can the operations be ordered so that real-time order and all results are respected? Unanswered
+ * operations may be left out.
+ */
 function fitsSomeOrder(events: readonly HistoryEvent[]): boolean {
   const operations = events.flatMap((event, at) => {
     if (event.type !== 'call') return [];

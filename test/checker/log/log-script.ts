@@ -46,7 +46,7 @@ export const founded: MemberConfiguration = {
   quorums: log.quorums,
 };
 
-/** The batch text of one command of c3. */
+/** Encodes a batch with a single command from c3. */
 export const command = (sequence: number, operation: string): string =>
   formatCommand({ session, sequence, acknowledgedUpTo: 0, operation });
 

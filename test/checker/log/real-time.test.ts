@@ -18,7 +18,7 @@ import { verdictOf } from '../verdict-of.js';
 
 const [ann, bob] = [nodeId(8), nodeId(9)];
 
-/** An operation: its client, the steps and the times of its call and its answer, and its position in the log. */
+/** An operation: its client, its [call, answer] step numbers and times, and its position in the log. */
 type Told = readonly [client: NodeId, steps: readonly [number, number], ms: readonly [number, number], place: number];
 
 /** Checks the operations. `clockOf` returns each client's clock; by default all share a monotonic clock. */
@@ -44,8 +44,8 @@ const wall: NodeClock = { name: 'wall', isMonotonic: false };
 const nothing = { violations: [], doubts: [] };
 
 /**
- * Returns two operations, in both orders of reporting. The second begins when or after the first ends, but has a lower
- * position in the log.
+ * Returns two operations, A and B, listed once as [A, B] and once as [B, A]. B begins no earlier than A ends, but has a
+ * lower position in the log.
  */
 const inTurn = (other: NodeId, ms: readonly [number, number]): readonly (readonly Told[])[] => {
   const pair: readonly Told[] = [
@@ -69,7 +69,7 @@ describe('an operation that began after another ended, but is earlier in the log
   });
 });
 
-/** Sequential operations have rising log positions. One more operation comes after all of them, or before two. */
+/** Sequential operations have rising log positions. A final one goes last (correct), or before the last two (wrong). */
 test('an operation that is too early in the log is found even after thousands of operations', () => {
   for (const count of [100, 4_097, 6_000, 10_000]) {
     const row = Array.from({ length: count }, (_, index): Told => {

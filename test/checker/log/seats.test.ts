@@ -1,4 +1,6 @@
-/** Membership by disk. A node with another disk is another acceptor, and the members change as the log says. */
+/**
+ * Membership by disk. A node with a new disk counts as a different acceptor, and the members change as the log says.
+ */
 import { expect, test } from 'vitest';
 import { type Effect, persist, send } from '../../../src/paxos/effect.js';
 import { b } from '../trace-script.js';

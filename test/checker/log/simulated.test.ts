@@ -1,6 +1,6 @@
 /**
- * The checker on random schedules of replicated logs with all kinds of faults. It finds no violation at both trace
- * levels and in other orders of the records.
+ * The checker on random schedules of replicated logs with all kinds of faults. It must never report a violation, at
+ * either trace level or with the records reordered.
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -42,7 +42,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return [...records, { kind: 'end', node: null, incarnation: 1, sequence, atMs, reason: 'over' }];
 }
 
-/** Reasons for an unknown verdict that are expected if kills lost both records of a vote, an answer or a call. */
+/** Expected reasons for an unknown verdict, when killed nodes lost all records of a vote, an answer or a call. */
 const isLost =
   /cannot be checked|the recording does not show|may have voted in steps that are missing|because some steps of/;
 
@@ -156,7 +156,7 @@ describe('broken nodes are caught', () => {
   });
 });
 
-/** A node with impossible input may throw on one of its own invariants. Returns the records up to that point. */
+/** Returns the records of a broken run. They may end early, since impossible input can fail a node's assertion. */
 function brokenRun(preset: Preset, seed: number, make: (options: MachineOptions) => Machine): readonly TraceRecord[] {
   const records: TraceRecord[] = [];
   const onRecord = (record: TraceRecord): void => {

@@ -1,4 +1,4 @@
-/** When the checker's slot ledger retires applied slots. */
+/** Retirement of applied slots from the checker's slot ledger. */
 import { expect, test } from 'vitest';
 import { SlotLedger } from '../../../src/checker/log/slots.js';
 import type { Ballot, Slot } from '../../../src/paxos/ballot.js';
@@ -6,7 +6,7 @@ import type { Ballot, Slot } from '../../../src/paxos/ballot.js';
 const origin = { node: 0, incarnation: 1, sequence: 1, atMs: 0 } as never;
 const slot = 5 as Slot;
 
-/** A fast log applies thousands of slots before another replica reports its votes. */
+/** Under high throughput, one replica may apply thousands of slots before another reports its votes. */
 test('an applied slot is not retired until its votes are reported', () => {
   const ledger = new SlotLedger();
   const history = ledger.historyOf(slot);

@@ -1,6 +1,4 @@
-/**
- * A small atomic broadcast in virtual time with an independent check of its result, and functions that its tests share.
- */
+/** Shared test helpers: a small atomic broadcast in virtual time, and an independent check of the result. */
 import { expect } from 'vitest';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../src/paxos/groups.js';
@@ -145,7 +143,7 @@ export function runFor({ world }: Cluster, forMs: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + forMs, events: world.eventCount() + eventsMax });
 }
 
-/** Call this after all values are learned. Checks that no node has pending work or leftover counts. */
+/** Call this after all values are learned. Checks that no node has pending work or nonzero counters. */
 export function expectDrained(cluster: Cluster): void {
   runFor(cluster, 3_000);
   const left = [...cluster.nodes].flatMap(([node, inside]) => {
@@ -155,7 +153,7 @@ export function expectDrained(cluster: Cluster): void {
   expect(left).toEqual([]);
 }
 
-/** Runs until these learners have printed all submitted values and all are acknowledged. Returns the time taken. */
+/** Runs until every submitted value is acknowledged, and printed by these learners. Returns the time taken. */
 export function runToLearned(cluster: Cluster, learners: readonly NodeId[], withinMs = 20_000): number {
   const { world, opinion } = cluster;
   const sinceMs = world.nowMs();

@@ -1,7 +1,7 @@
 /**
  * An independent check of an atomic broadcast, which shares no code with the checker. Learned sequences must be
- * prefixes of one another. No value is learned that was not submitted, or more often than it was. Votes come only from
- * members. Each ballot has one value in a slot, and each member one disk in all active configurations.
+ * prefixes of one another. A value is learned at most as often as it was submitted. Only members vote. Each ballot has
+ * one value per slot. Each member has the same disk in all active configurations.
  */
 import { expect } from 'vitest';
 import { formatBallot, type NodeId, type Proposal } from '../../../src/paxos/ballot.js';

@@ -1,7 +1,7 @@
 /**
- * Random schedules of an atomic broadcast: loss, duplicates, reordering, cuts, partitions, pauses and kills while
- * values are submitted, late nodes, and as many wiped acceptors as the others can tolerate. Then all faults end, and
- * all values must be learned.
+ * Random schedules of an atomic broadcast. While values are submitted, there are losses, duplicates, reordering, cuts,
+ * partitions, pauses and kills. Some nodes start late, and as many acceptors are wiped as the others can tolerate. Then
+ * all faults end, and all values must be learned.
  */
 import { seededRandom, hashNumbers, type Random } from '../../../src/faults/random.js';
 import { noFault, type FaultRule } from '../../../src/faults/settings.js';

@@ -69,7 +69,8 @@ describe('without faults', () => {
         ? record.effects.map((effect) => (effect.type === 'send' ? JSON.stringify(effect.message).length : 0))
         : [],
     );
-    // Values of digits take less on the wire than in JSON, and the header takes 52 bytes.
+    // These JSON lengths only approximate datagram sizes: digit strings shrink on the wire, and the header adds 52
+    // bytes.
     expect(Math.max(...lengths)).toBeLessThan(1_420);
     expect(Math.max(...lengths)).toBeGreaterThan(1_000);
   });

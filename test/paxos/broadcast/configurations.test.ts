@@ -1,7 +1,4 @@
-/**
- * Configurations of an atomic broadcast: those that an acceptor stores, and the handling of configurations that do not
- * match.
- */
+/** Configurations of an atomic broadcast: which ones an acceptor stores, and what happens when two of them differ. */
 import { expect, test } from 'vitest';
 import type { NodeId, Slot } from '../../../src/paxos/ballot.js';
 import { createAcceptor, recoverAcceptor, considerConfiguration } from '../../../src/paxos/broadcast/acceptor.js';

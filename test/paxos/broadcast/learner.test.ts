@@ -1,4 +1,4 @@
-/** The state that a learner keeps after a run has ended, and for slots that no node mentions any longer. */
+/** What a learner keeps when its broadcast has ended, or when no node mentions a slot any longer. */
 import { expect, test } from 'vitest';
 import { type Ballot, decreeNumber } from '../../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../../src/paxos/groups.js';
@@ -24,7 +24,7 @@ const configuration = {
 const nobody = { clients: [], proposers: [], acceptors, learners: [] };
 const text = '7.1.0:1:x';
 
-/** Creates a learner that has already discovered its run. */
+/** Creates a learner that has already discovered the acceptors of its broadcast. */
 function createStand() {
   const state = createLearner({ groupMembers: nobody, bugs: noBugs, acceptorsMax: 3 });
   const node: BroadcastNode = { role: 'learner', state };
@@ -131,7 +131,9 @@ const table = (number: number, ...disks: readonly string[]) => ({
   })),
 });
 const ours = table(0, 'a', 'b', 'c');
-/** An acceptor's status: its id, its disk, its persisted configuration, and the nonce of the probe that it answers. */
+/**
+ * An acceptor's status: its id, its disk id, its persisted configuration, and the nonce of the probe that it answers.
+ */
 type Word = readonly [number, string, typeof ours, number];
 
 /** Sends the statuses to a new learner. Returns the numbers of the configurations that it treats as active. */

@@ -1,6 +1,7 @@
 /**
- * A new learner after all acceptors have restarted from their disks and no proposer is left. It prints exactly the
- * values that any acceptor knows as decided. One disk may be lost if all three acceptors have the configuration.
+ * Starts a new learner after all proposers have stopped and all acceptors have restarted. The learner must print
+ * exactly the values that some acceptor knows as decided. If all three acceptors have stored the configuration, the
+ * test also wipes one disk.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
@@ -20,8 +21,8 @@ function toldBy({ machine }: Process): number {
 }
 
 /**
- * Plays a random history with two proposers, one of them started twice, heavy loss, and restarts. Then stops the
- * proposers, restarts the acceptors, and starts a new learner.
+ * Plays a random history with heavy loss, restarts and two proposers (one runs twice). Then stops the proposers,
+ * restarts the acceptors, and starts a new learner.
  */
 function playPast(seed: number) {
   const random = seededRandom(seed);

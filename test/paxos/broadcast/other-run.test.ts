@@ -1,6 +1,6 @@
 /**
- * Nodes of two runs on the same groups. They have the same ids and the same configuration file, but the acceptors have
- * different disks.
+ * Two separate broadcasts on the same multicast groups. Their nodes have the same ids and config file, but the
+ * acceptors have different disks.
  */
 import { expect, test } from 'vitest';
 import { learner, runFor, runToLearned, startCluster } from './broadcast-cluster.js';

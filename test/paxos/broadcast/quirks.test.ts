@@ -1,6 +1,6 @@
 /**
- * Broken versions of single rules of an atomic broadcast. The independent check that accepts correct nodes must find
- * each bug within some seeds, with faults that suit it.
+ * Versions of the atomic broadcast with one broken rule each. The independent check (broadcast-opinion.ts) passes
+ * correct nodes, and must catch each bug within a limited number of seeds. The faults are tailored to the bug.
  */
 import { describe, expect, test } from 'vitest';
 import { type FaultRule, noFault } from '../../../src/faults/settings.js';
@@ -29,7 +29,7 @@ type Show = (options: ClusterOptions & { readonly seed: number }) => void;
 
 const lost = (types: FaultRule['types'], lossRatio: number): FaultRule => ({ ...noFault, types, lossRatio });
 
-/** Kills and restarts the proposers in turn, while slots are accepted by only some acceptors. */
+/** Kills and restarts the proposers in turn, at moments when only some acceptors have accepted a slot. */
 const unsteady =
   (rules: readonly FaultRule[], more: ClusterOptions = {}): Show =>
   (options) => {
@@ -73,7 +73,7 @@ function startSplit(options: ClusterOptions, more: readonly FaultRule[]): Cluste
   return cluster;
 }
 
-/** The third leader receives both values in promises, and no acceptor knows which one was decided. */
+/** The promises to the third leader report two different values. No acceptor knows which one was decided. */
 const twoReports: Show = (options) => {
   const cluster = startSplit(options, [lost(['heartbeat'], 1)]);
   cluster.world.act({ type: 'kill', node: proposer(2) });

@@ -1,6 +1,6 @@
 /**
- * Random schedules of an atomic broadcast. At every moment the learned values are in one order, and after the faults
- * all of them are learned.
+ * Random schedules of an atomic broadcast. At every moment all learners agree on the order, and after the faults all
+ * values are learned.
  */
 import { expect, test } from 'vitest';
 import { runSchedule } from './broadcast-schedule.js';

@@ -1,5 +1,5 @@
 /**
- * Schedules that lead to two values for one slot, or to a lost one, if a single rule is broken. With all rules they end
+ * Schedules in which breaking a single rule gives a slot two values, or loses a slot. With all rules intact, they end
  * correctly.
  */
 import { expect, test } from 'vitest';
@@ -21,7 +21,10 @@ function letLead({ stage }: Cast, next: Process, ...acceptors: readonly Process[
   stage.expire(next, 'acceptor-probe', 6);
 }
 
-/** Proposer 1 is started twice. Both campaign at 1.p1; acceptor 1 promises it to the one, 2 and 3 to the other. */
+/**
+ * Two processes run as proposer 1, and both campaign at 1.p1. Acceptor 1 promises the ballot to the first process.
+ * Acceptors 2 and 3 promise it to the second.
+ */
 function startTwice(cast: Cast): void {
   const { stage, p1, twin, p2, a1, a2, a3, l1 } = cast;
   const everybody = [p1, twin, p2, a1, a2, a3, l1];
@@ -43,9 +46,9 @@ function startTwice(cast: Cast): void {
 }
 
 /**
- * Proposer 2 leads a run in which acceptors 1 and 2 lose their disks. They form a new run with proposer 1, and decide y
- * there. Acceptor 3 still belongs to the old run and has not received a prepare yet. When proposer 2 resends the
- * prepare for it, acceptor 1 receives that multicast too.
+ * Proposer 2 leads a broadcast, and acceptors 1 and 2 lose their disks. The two form a new broadcast with proposer 1,
+ * and decide y there. Acceptor 3 still belongs to the old broadcast and has not received a prepare yet. Proposer 2
+ * resends the prepare by multicast, so acceptor 1 receives it too.
  */
 function outliveItsRun(cast: Cast): void {
   const { stage, p1, p2, a1, a2, a3, l1 } = cast;
@@ -68,9 +71,9 @@ function outliveItsRun(cast: Cast): void {
 }
 
 /**
- * Proposer 1 leads with the promises of acceptors 1 and 2, and x reaches only acceptor 1. Then proposer 1 restarts.
- * Acceptor 3 learns only now that acceptor 2 is a member. So acceptor 2 reports ballot 1.p1 before the restarted
- * proposer knows it as a member.
+ * Proposer 1 leads with the promises of acceptors 1 and 2, and x reaches only acceptor 1. Then proposer 1 restarts
+ * while acceptor 1 is down. Acceptor 3 has missed that acceptor 2 became a member, and cannot tell the proposer. So
+ * acceptor 2 reports ballot 1.p1 before the restarted proposer knows it as a member.
  */
 function startAgain(cast: Cast): void {
   const { stage, p1, p2, a1, a3, a2, l1, l2 } = cast;
@@ -95,7 +98,7 @@ function startAgain(cast: Cast): void {
   stage.expire(p1, 'lead');
   stage.expire(l1, 'learn');
   stage.submit(p1, 'y');
-  // Acceptor 1 learns that its slot at ballot 1.p1 is decided, and sends its value to a late learner.
+  // Acceptor 1 learns that the slot was decided at ballot 1.p1, and sends the value it voted for to a late learner.
   stage.start(a1, l2);
   stage.among(
     [
@@ -137,8 +140,9 @@ function forget(cast: Cast): void {
 }
 
 /**
- * Acceptor 3 accepts x in a run with acceptor 1, which then loses its disk. Acceptors 1 and 2 form a new run and decide
- * y. Then all acceptors restart, and a restarted proposer 2 receives the persisted configurations of both runs.
+ * Acceptors 1 and 3 form a broadcast, and acceptor 3 accepts x. Acceptor 1 loses its disk, forms a new broadcast with
+ * acceptor 2, and they decide y. Then all acceptors restart, and a restarted proposer 2 receives the persisted
+ * configurations of both broadcasts.
  */
 function minglesRuns(cast: Cast): void {
   const { stage, p1, p2, a1, a2, a3, l1, l2 } = cast;
@@ -201,7 +205,8 @@ test('a second acceptor with the same id does not hide the replies of the real m
   stage.expire(p1, 'acceptor-probe', 3);
   stage.expire(l1, 'learn');
   stage.submit(p1, 'x');
-  // With acceptor 2 stopped, a quorum needs acceptors 1 and 3. The twin replies after 1 and before 3.
+  // With acceptor 2 stopped, a quorum needs acceptors 1 and 3. `twin` has acceptor 1's id and replies between the two,
+  // so it could overwrite acceptor 1's reply.
   stage.stop(p1, a2);
   stage.start(p2, twin);
   stage.among([[p2, a1, twin, a3, l1]]);

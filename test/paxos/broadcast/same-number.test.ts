@@ -25,7 +25,10 @@ const seats = {
   quorums: majorityQuorums(3),
 };
 
-/** Creates an acceptor that has received a probe from both processes. Returns a function that sends it a message. */
+/**
+ * Creates an acceptor that has received a probe from two proposer processes. Returns a function that sends it a
+ * message.
+ */
 function createStand(recovered: readonly PersistRecord[] = []) {
   const multicast = {
     groups: { clients: group, proposers: group, acceptors: group, learners: group },

@@ -1,7 +1,7 @@
 /**
  * An atomic broadcast in which nothing happens by itself. The test decides which messages arrive, which timers fire,
- * which nodes are started twice, and which disks are lost. It throws as soon as two nodes know different values for a
- * slot.
+ * which nodes are started twice, and which disks are lost. `Stage` throws as soon as two nodes know different values
+ * for a slot.
  */
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import { type GroupName, groupOf, nodeInGroup } from '../../../src/paxos/groups.js';
@@ -98,7 +98,7 @@ export class Stage {
     }
   }
 
-  /** Submits all values to a proposer, each from a new session. Only then delivers the resulting messages. */
+  /** Submits all values to a proposer, each from a new session. Delivers no message until all are submitted. */
   submit(proposer: Process, ...values: readonly string[]): void {
     for (const operation of values) {
       const session = ++this.#numbers;

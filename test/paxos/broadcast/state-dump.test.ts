@@ -1,6 +1,6 @@
 /**
- * The state that a running node reports to a dashboard that has just attached. A node that starts from it must have the
- * same state.
+ * The state that a running node reports to a dashboard that has just attached. A node that starts from this dump must
+ * have the same state.
  */
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';

@@ -1,4 +1,4 @@
-/** Creates datagrams of an earlier run on the same groups, which arrive late. */
+/** Creates stray datagrams: late arrivals from an earlier broadcast on the same multicast groups. */
 import { hashNumbers, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { Input } from '../../../src/paxos/effect.js';
@@ -8,8 +8,8 @@ import { type Cluster, learner, proposer, runFor, runToLearned, startCluster } f
 type Stray = { readonly to: NodeId; readonly input: Input & { type: 'message' } };
 
 /**
- * Returns all messages that nodes received in a separate run with two successive leaders. Submissions are left out,
- * since clients do not know which run they send to.
+ * Runs another cluster through one leader change, and returns all messages that its nodes received. Submissions are
+ * left out: they name no particular cluster, so they would be valid in any.
  */
 export function straysOf(seed: number): readonly Stray[] {
   const cluster = startCluster({ seed: seed + 1_000, count: 40, log: { window: 4 } });

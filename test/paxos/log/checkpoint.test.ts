@@ -1,6 +1,7 @@
 /**
- * A checkpoint contains every decision that its replica claims to have. Other replicas may be turned off because of
- * that claim. The distance between snapshots may differ between nodes, and between starts of a node.
+ * A checkpoint must contain every decision that its replica claims to have, since other replicas may be
+ * turned off on that claim. This must hold even if the snapshot interval differs between nodes, or changes at a
+ * restart.
  */
 import { expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
@@ -87,7 +88,7 @@ test('an answered write survives a restart with a shorter snapshot interval and 
   r0.expire('heartbeat');
   r0.expire('heartbeat');
   expect(r1.core.replica.learner.appliedBelow).toBe(6);
-  // With this interval, r1 takes a snapshot at a lower slot than it has already reported to r0.
+  // With a snapshot interval of 5, r1 takes a snapshot at a lower slot than it has already reported to r0.
   r1.start(5);
   deliver();
   ask(r0, 'members add 1 remove 0');

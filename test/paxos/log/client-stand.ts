@@ -1,6 +1,7 @@
 /**
  * A client of a replicated log with scripted replicas, in virtual time. One replica leads and executes commands at
- * once, and the others name it. The test decides which messages are lost, which replicas are down, and which one leads.
+ * once, and the others redirect to it. The test decides which messages are lost, which replicas are down, and which one
+ * leads.
  */
 import { decreeNumber, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../../src/paxos/effect.js';

@@ -107,7 +107,7 @@ describe('a leader', () => {
     const stand = new ReplicaStand(one);
     const own = stand.campaign();
     // Node 2 acts like an older version, which set `compactedBelow` to its snapshot's slot at a restart. No other
-    // replica has these slots.
+    // replica has the compacted slots.
     stand.hear(two, promise(own, { compactedBelow: slot(3) }));
     const judge = (): void => {
       stand.expire('heartbeat').hear(three, heard(own, nonceOf(stand)));

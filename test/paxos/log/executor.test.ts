@@ -1,6 +1,6 @@
 /**
- * The replicated state machine: it executes each command of a client session once, also in batches and after it is
- * saved and loaded.
+ * The replicated state machine executes each command of a client session exactly once, even within batches and across a
+ * save and load.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -96,8 +96,8 @@ test('reads do not touch the client table', () => {
 });
 
 /**
- * Random logs of correct clients. Each client numbers its commands consecutively, and acknowledges only executed
- * commands. The network duplicates and reorders the commands.
+ * Random logs of commands from correct clients. Each client numbers its commands consecutively, and acknowledges only
+ * executed commands. The network duplicates and reorders the commands.
  */
 const log = fc
   .array(fc.record({ session: fc.constantFrom(3, 9), back: fc.nat(4), acknowledges: fc.boolean() }), { maxLength: 60 })
@@ -208,7 +208,7 @@ test('a batch gives the same state and results as its commands executed one by o
           next.set(session, sequence);
           return { session, sequence: sequence + 1, acknowledgedUpTo: Math.max(0, sequence - 3), operation: asked };
         });
-        // A long command makes the batch use the cache of text properties, which short texts bypass.
+        // Only long texts have their properties cached, so a long command makes the batch exercise that cache.
         if (hasFiller)
           batch.push({ session: 1, sequence: 1, acknowledgedUpTo: 0, operation: `put b ${'.'.repeat(300)}` });
         const answers: unknown[] = [];

@@ -35,7 +35,7 @@ class Letters {
     this.#quirks = bugs;
   }
 
-  /** Starts a replica with an empty disk. `canVote` is always true for a replica that is started by hand. */
+  /** Starts a replica with an empty disk, as if by hand. In that case `canVote` is always true. */
   start(self: number, disk: string): void {
     const configuration = { proposers: [], acceptors: [], learners: [], clients: [client], log };
     const machine = createReplicaMachine({ configuration, self: nodeId(self), client: null, bugs: this.#quirks }, log);
@@ -116,7 +116,7 @@ function losesTwoDisksInTurn(letters: Letters): void {
   letters.deliver(isWithoutR1);
 }
 
-/** Only the seed loses its disk. Then it receives a delayed `join` that r2 sent at its first start. */
+/** Only r0, the seed node, loses its disk. Then it receives a delayed `join` that r2 sent at its first start. */
 function hearsALateJoin(letters: Letters): void {
   for (const self of [0, 1, 2]) letters.start(self, `a${self}`);
   const late = letters.flying.filter(({ from, to, message }) => from === 2 && to === 0 && message.type === 'join');
@@ -132,7 +132,10 @@ function hearsALateJoin(letters: Letters): void {
   letters.deliver(({ message, to }) => message.type === 'join' && to === 0);
 }
 
-/** Returns the disk ids from which the seed has a `join-reply` in flight, which shows that it knows a cluster. */
+/**
+ * Returns the sender's disk id for each `join-reply` in flight from r0, the seed node. A reply shows that r0 knows a
+ * cluster.
+ */
 const foundings = (letters: Letters): readonly string[] => [
   ...new Set(
     letters.flying.flatMap(({ from, disk, message }) => (message.type === 'join-reply' && from === 0 ? disk : [])),

@@ -1,4 +1,4 @@
-/** Phase 1 in a replicated log: the values, slots and times at which a new leader may propose. */
+/** Phase 1 in a replicated log: what a new leader may propose, in which slots, and when. */
 import { describe, expect, test } from 'vitest';
 import { noOp } from '../../../src/paxos/command.js';
 import { ballot, founded, one, promise, proposal, put, ReplicaStand, slot, three, two } from './replica-stand.js';

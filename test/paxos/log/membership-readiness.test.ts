@@ -1,6 +1,6 @@
 /**
- * A leader proposes a membership change only after both quorums of the new members have replied to a heartbeat that it
- * sent after the request.
+ * A leader proposes a membership change only after a phase-1 and a phase-2 quorum of the new members have replied to a
+ * heartbeat that it sent after the request.
  */
 import { expect, test } from 'vitest';
 import type { Ballot, NodeId } from '../../../src/paxos/ballot.js';
@@ -88,7 +88,7 @@ test('joining nodes that the new quorums need must reply, also right after an el
   const { stand, own } = led;
   for (const node of [four, five]) stand.hear(node, { type: 'join' });
   expect(isProposed(ask(led, { operation: 'add 4 add 5', answering: [two] }))).toBe(false);
-  // A status with nonce 0 announces a snapshot. It does not count, because it may have been in flight for long.
+  // A status with nonce 0 is an unrequested snapshot announcement. It may be old, so it does not prove the node is up.
   expect(stand.hear(four, heard(own, 0)).of('propose')).toEqual([]);
   // A reply from another disk of the node does not count either.
   expect(stand.hear(four, heard(own, 2), 'another'.padStart(16, 'd')).of('propose')).toEqual([]);

@@ -1,6 +1,4 @@
-/**
- * One of three replicas, with the members 1, 2 and 3 and their disks. The test sends the messages of all other nodes.
- */
+/** Runs one replica of a cluster whose members are 1, 2 and 3, with known disks. The test plays all other nodes. */
 import { type Ballot, decreeNumber, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { Effect, Input, LogTimer, PersistRecord } from '../../../src/paxos/effect.js';
 import type { Machine } from '../../../src/paxos/machine-options.js';
@@ -136,7 +134,7 @@ export class ReplicaStand {
   }
 }
 
-/** Returns a promise. By default it has one part and reports no accepted values. */
+/** Returns a promise message. By default it is not split into parts, and reports no accepted values. */
 export function promise(
   of: Ballot,
   given: Partial<LogMessage & { type: 'slot-promise' }> = {},

@@ -33,7 +33,7 @@ test.each([1, 2, 3, 4, 5])('a leader that is killed under load is replaced withi
   expectConverged(cluster, [2, 3]);
 });
 
-/** Returns random faults until `healMs`, and the events that end all faults at that time. */
+/** Schedules random faults before `healMs`, plus the events that end all faults at `healMs`. */
 function troubles(seed: number, healMs: number): TimedEvent[] {
   const random = seededRandom(seed);
   const events: TimedEvent[] = [];

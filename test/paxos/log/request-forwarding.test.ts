@@ -8,7 +8,8 @@ const read = { type: 'read', session: 77, sequence: 4, operation: 'get k1' } as 
 test('a follower redirects a client, and after three ticks also forwards its requests and their results', () => {
   const stand = follower();
   for (let turn = 0; turn < 3; turn++) {
-    // Requests within one tick count once, because the client may not have received the redirect yet.
+    // Forwarding starts after three ticks with requests. Several in one tick count once, because the client may not
+    // have received the redirect yet.
     for (let sequence = 1; sequence <= 5; sequence++) stand.hear(client, invoke(put(sequence)));
     expect(stand.sent('client-request')).toEqual([]);
     expect(stand.sent('redirect')).toMatchObject([{ to: [client], message: { leader: one } }]);
@@ -20,7 +21,7 @@ test('a follower redirects a client, and after three ticks also forwards its req
   const answer = { type: 'client-reply', session: 77, answers: '1:2:ok' } as const;
   expect(stand.hear(one, answer).sent('client-reply')).toEqual([{ to: [client], message: answer }]);
   expect(stand.hear(one, { ...answer, session: 78 }).effects).toEqual([]);
-  // The count starts again with a new leader, which the client may be able to reach.
+  // A new leader resets the tick count that triggers forwarding, since the client may be able to reach this leader.
   stand.hear(three, heartbeat(ballot(2, three))).hear(client, invoke(put(1)));
   expect(stand.sent('client-request')).toEqual([]);
 });

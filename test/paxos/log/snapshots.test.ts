@@ -91,7 +91,7 @@ test('a checkpoint keeps decisions received from others, because the accepted va
   const replica = replicaOf(1);
   executeTo(replica, 9);
   replica.acceptor.accepted.set(slot(12), { ballot: ballot(1), value: 'lost' });
-  // This includes slot 10, the first slot after the snapshot.
+  // The decided slots include slot 10, the first slot after the snapshot.
   for (const at of [10, 11, 12]) {
     replica.learner.decided.set(slot(at), { ballot: ballot(2), value: `won ${at}` });
     replica.learner.persistedDecisionSlots.add(slot(at));

@@ -1,6 +1,6 @@
 /**
- * The state that a running replica reports as if it had just started. A replica that starts from it must have the same
- * state.
+ * A running replica can dump its state in the form of a start record. A replica that starts from the dump must have the
+ * same state.
  */
 import { expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';

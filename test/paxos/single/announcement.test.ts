@@ -1,4 +1,4 @@
-/** The preset alone defines which nodes are acceptors. A node that announces other lists is ignored. */
+/** The preset alone defines which nodes are acceptors. A node that announces different acceptors is ignored. */
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';

@@ -1,5 +1,6 @@
 /**
- * Old undecided decrees after many later ones. No node works on them by itself, but a request for one gets it decided.
+ * Old decrees that are still undecided after many later ones. No node resumes one unprompted, but a client's request
+ * gets it decided.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';

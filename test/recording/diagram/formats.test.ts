@@ -1,4 +1,4 @@
-/** Each diagram format for a small simulated run, as a file that people can review. `vitest -u` writes them again. */
+/** Golden files for each diagram format, from a small simulated run. `vitest -u` rewrites them. */
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { describe, expect, test } from 'vitest';
 import { textDiagramOf } from '../../../src/cli/recordings/export-text.js';
@@ -120,7 +120,7 @@ describe('a diagram with a time window or a selection of nodes', () => {
     const { moments, arrows } = diagramOf(duel.run, duel.records, window);
     expect(moments.length).toBeGreaterThan(10);
     expect(moments.every(({ atMs }) => atMs >= 100 && atMs <= 500)).toBe(true);
-    // An accept of the duel takes 300 ms, so some are in flight at each edge.
+    // In the `duel` preset an accept takes 300 ms, so some are in flight at both ends of the time window.
     expect(
       arrows.some(({ sentMomentIndex, endMomentIndex }) => sentMomentIndex === null && endMomentIndex !== null),
     ).toBe(true);
@@ -178,7 +178,7 @@ describe('vector clocks', () => {
   test('carry a cause through a node that is not shown', () => {
     const { text } = shivizOf(small.run, small.records, { ...all, nodes: new Set([nodeId(0), nodeId(2)]) });
     const learned = parse(text.split('\n').slice(2).join('\n')).findLast(({ host }) => host === 'l2');
-    expect(learned?.clock.p0).toBeGreaterThan(1); // The count reaches l2 through the acceptor's vote.
+    expect(learned?.clock.p0).toBeGreaterThan(1); // The acceptor's vote carries p0's clock to l2.
   });
 });
 

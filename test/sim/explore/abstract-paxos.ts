@@ -94,8 +94,7 @@ function phase2b({ acceptors, msgs }: Model, { ballots, values }: Sizes): readon
 }
 
 /**
- * Returns all reachable states and the depth. As in TLC, the depth is the number of states on the longest shortest
- * path.
+ * Returns all reachable states and the depth. As in TLC, the depth is the number of levels in a breadth-first search.
  */
 export function reachable(sizes: Sizes): { readonly keys: ReadonlySet<string>; readonly depth: number } {
   const first = initialModel(sizes);

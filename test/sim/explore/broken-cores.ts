@@ -34,7 +34,7 @@ const stepping = (step: (node: SingleDecreeNode, input: Input) => Effect[]): Sin
   step,
 });
 
-/** Returns a version that loses the records of these types at a restart. */
+/** Returns protocol code that loses the records of these types at a restart. */
 const forgetting = (...types: readonly string[]): SingleDecreeFunctions =>
   stepping((node, input) => {
     if (input.type !== 'boot') return singleDecreeFunctions.step(node, input);

@@ -1,5 +1,5 @@
 /**
- * A refinement mapping from the steps of the shipped log to the independent model. A step of a replica corresponds to
+ * A refinement mapping from the steps of the real log code to the independent model. A step of a replica corresponds to
  * one step of the model, to several in a row (a datagram may contain many slots), or to none.
  *
  * The mapping uses only the trace, which contains the writes and messages of a step, and not the state of the replica.
@@ -95,7 +95,9 @@ export function createMapping(): Mapping {
       take(propose(cluster, who, proposal), `proposes ${words(ballot)} in slot ${slot}`);
     }
   };
-  /** Checks that the parts of the promise that this step sends together report the replica's votes correctly. */
+  /**
+   * A step may send a promise in several parts. Checks that the combined parts report the replica's votes correctly.
+   */
   const report = (who: number, effects: readonly Effect[]): void => {
     const parts = effects.flatMap((each) =>
       each.type === 'send' && each.message.type === 'slot-promise' ? [each.message] : [],

@@ -1,6 +1,6 @@
 /**
- * Explorations of the shipped log. The correct version is explored completely. For versions with one broken rule they
- * find the shortest violation.
+ * State-space exploration of the real log code. The correct version is explored completely. For each version with a
+ * broken rule, the search finds the shortest violation.
  */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../src/checker/verdict.js';
@@ -26,7 +26,7 @@ function optionsOf(
 }
 
 /**
- * Explores the states. Tasks and results of several shards are cloned, because threads can exchange only plain data.
+ * Explores the states. With several shards, tasks and results are cloned, because threads can exchange only plain data.
  */
 function explore(options: LogWorldOptions, shards = 1): Promise<SearchResult> {
   const parts = Array.from({ length: shards }, (_, index) =>

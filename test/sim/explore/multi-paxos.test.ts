@@ -1,6 +1,6 @@
 /**
- * Checks the oracle for the log. Combined as the published specification, it has the same number of states. Each step
- * of random runs of the shipped log corresponds to one of its rules.
+ * Checks the reference model of the log. When its rules are combined as in the published TLA+ specification, it must
+ * reach the same number of states. Each step in random runs of the real log must match a rule of the model.
  */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
@@ -26,7 +26,7 @@ describe('the states of the specification', () => {
 });
 
 /**
- * Maps a random run to the model. The run uses the faults that reveal the bug `shape`, except wiped disks and
+ * Maps a random run to the model. The run uses the faults that reveal the bug named by `shape`, except wiped disks and
  * membership changes.
  */
 function follow(shape: LogBugName, quirks: readonly LogBugName[], seed: number, runsPerHighLoad = 0): Mapping {

@@ -1,9 +1,9 @@
 /**
  * An independent model of Multi-Paxos: replicas, each with a log, and the set of all messages ever sent. It is an
- * oracle for the shipped log and shares no code with it.
+ * oracle for the real log and shares no code with it.
  *
- * The rules are single steps. `smr.ts` combines them as the TLA+ specification MultiPaxos-SMR by Guanzhou Hu
- * (tlaplus/Examples) does, and must reach its published number of states.
+ * Each rule here is one small step. `smr.ts` combines the rules as in the TLA+ specification MultiPaxos-SMR by Guanzhou
+ * Hu (tlaplus/Examples), and must reach the state count published there.
  */
 
 /** Ballots are numbers from 1 on, each used by one replica; 0 is none. */
@@ -17,7 +17,7 @@ export type Entry = {
 };
 
 export type Replica = {
-  /** Highest ballot that it promised or accepted in. */
+  /** The highest ballot in the replica's promises and votes. */
   readonly promised: number;
   /** The replica's own ballot for which phase 1 is complete, or 0. */
   readonly prepared: number;
@@ -25,8 +25,8 @@ export type Replica = {
   readonly executed: readonly string[];
   readonly entries: readonly Entry[];
   /**
-   * All messages that the replica has sent. They are stored with their sender, so that symmetric replicas compare
-   * equal, including their messages.
+   * All messages that the replica has sent. Storing them here lets the symmetry check compare replicas together with
+   * their messages.
    */
   readonly sent: {
     readonly prepares: readonly number[];
@@ -163,8 +163,9 @@ export const highest = (votes: readonly (Vote | null | undefined)[]): Vote | nul
   votes.reduce<Vote | null>((top, vote) => (vote && vote.ballot > (top?.ballot ?? 0) ? vote : top), null);
 
 /**
- * Whether a phase-1 quorum of promises allows this command. Each promise must report no vote for the slot, or a vote
- * that is no higher than some reported vote for this command. Any promise of a replica for this ballot may be used.
+ * Whether a phase-1 quorum of promises allows this command: either none of them reports a vote for the slot, or the
+ * command was reported at a ballot at least as high as all their votes. If a replica sent several promises for this
+ * ballot, any of them may count.
  */
 function isAllowed(cluster: Cluster, slot: number, ballot: number, command: string): boolean {
   const told = cluster.replicas.map(({ sent }) => sent.promises.filter((each) => each.ballot === ballot));

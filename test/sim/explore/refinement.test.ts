@@ -1,7 +1,7 @@
 /**
- * Checks the oracle for single decrees. It has the published number of states, and each step of the explored protocol
- * code corresponds to one of its steps or to none. The state of the protocol is explored together with all messages
- * that were ever sent, since the model never forgets them.
+ * Checks the reference model of single-decree Paxos. The model must reach the same number of states as the published
+ * specification. Each step of the protocol code must match one model step, or none. Protocol states are explored
+ * together with all messages ever sent, since the model never forgets a message.
  */
 import { expect, test } from 'vitest';
 import { compareBallots, type Proposal } from '../../../src/paxos/ballot.js';
@@ -70,8 +70,8 @@ function modelOf(world: SingleDecreeWorld, state: Int32Array, msgs: readonly str
 type Strays = { readonly pairs: number; readonly models: ReadonlySet<string>; readonly stray: string | null };
 
 /**
- * Explores every state with every history of messages that leads to it. `stray` is a step that the model does not
- * allow.
+ * Explores every state with every history of messages that leads to it. If the model does not allow a step, the
+ * result's `stray` field describes that step.
  */
 function follow(
   options: { readonly core: SingleDecreeFunctions; readonly bounds: SingleDecreeBounds },

@@ -2,9 +2,9 @@
  * The steps of the TLA+ specification MultiPaxos-SMR by Guanzhou Hu (tlaplus/Examples), combined from the rules of
  * `multi-paxos.ts`.
  *
- * The specification limits its number of states. A leader replies to itself immediately, proposes the first request
- * that it has not seen, and decides slots in order. So no slot ever has two commands there. The rules alone, without
- * these restrictions, are tested separately.
+ * To keep its state space small, the specification restricts the leader: it replies to itself immediately, proposes the
+ * first request that it has not seen, and decides slots in order. So no slot ever has two commands there. The
+ * unrestricted rules are tested separately.
  */
 import {
   accept,
@@ -28,7 +28,7 @@ import {
 
 export type Sizes = {
   readonly replicas: number;
-  /** Their names begin with "w". */
+  /** The names of the write commands. Each begins with "w". */
   readonly writes: readonly string[];
   readonly reads: readonly string[];
   readonly ballots: number;
@@ -116,7 +116,10 @@ function becomesLeader(model: Model, sizes: Sizes, who: number): readonly Model[
 const hearsPrepare = (model: Model, sizes: Sizes, who: number): readonly Model[] =>
   ballotsAbove(at(model.cluster, who), sizes).flatMap((ballot) => only(model, promise(model.cluster, who, ballot)));
 
-/** Completes phase 1 with all promises sent so far. Commands of open slots and reported commands are proposed again. */
+/**
+ * Completes phase 1 with all promises sent so far. Proposes again the leader's undecided commands, and those that the
+ * promises report.
+ */
 function takesOffice(model: Model, who: number): readonly Model[] {
   const { cluster } = model;
   const { promised: ballot, prepared, entries } = at(cluster, who);
@@ -173,9 +176,9 @@ function countsVotes(model: Model, sizes: Sizes, who: number): readonly Model[] 
 }
 
 /**
- * A follower commits the command that it has in the slot, which may be from an older ballot, because a notice contains
- * no ballot. Multi-Paxos does not allow this step (with `commit` instead, there are 432 fewer states). The
- * specification checks only what clients observe, and they never observe this step.
+ * A decision notice contains no ballot, so a follower commits whichever command it has in the slot, even one from an
+ * older ballot. Multi-Paxos does not allow this, but the specification does: it checks only what clients observe, and
+ * they never observe this step. Using the strict rule `commit` here would give 432 fewer states.
  */
 function hearsDecision(model: Model, sizes: Sizes, who: number): readonly Model[] {
   const { cluster, notices } = model;

@@ -1,6 +1,6 @@
 /**
- * The result of an exploration does not depend on its optimizations: equivalent acceptors count as one state, and
- * several processor cores share the work.
+ * Two optimizations must not change the result of an exploration: counting symmetric states once, and sharing the work
+ * among processor cores.
  */
 import { describe, expect, test } from 'vitest';
 import { singleDecreeFunctions, type SingleDecreeFunctions } from '../../../src/paxos/single/machine.js';
@@ -18,7 +18,7 @@ import { exploreHere } from './explore-here.js';
 
 const toTheEnd = { statesMax: null, onProgress: () => {}, isStopped: () => false };
 
-/** Counts all states. `plain` also counts each distinct permutation of the acceptors in a state. */
+/** Counts all states. `plain` is the count without symmetry reduction, where the order of acceptors matters. */
 function allStates(world: SingleDecreeWorld): { readonly states: number; readonly plain: number } {
   const seen = new Set<string>();
   let frontier: Int32Array[] = [];

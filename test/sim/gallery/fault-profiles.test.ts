@@ -1,13 +1,16 @@
 /**
- * Random schedules reveal every bug. They violate both its own property and agreement, or only progress if the bug
- * breaks nothing else. The correct protocol code passes the same seeds.
+ * Random schedules reveal every bug. Each bug must violate the property listed for it, and also agreement. A bug that
+ * only blocks progress needs to violate just progress. The correct protocol code passes the same seeds.
  */
 import { describe, expect, test } from 'vitest';
 import { brokenSingleDecreeVersions } from '../../../src/sim/gallery/broken-versions.js';
 import { breaksAgreement, killOf, runExhibit } from './kills.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Returns the first seed of each search. The quick run starts at a seed that reveals both violations. */
+/**
+ * Returns the first seed of each search. Unless PAXOS_TUI_LONG is set, that is a seed known to violate both the bug's
+ * listed property and agreement.
+ */
 const beginningsOf = (name: string): readonly number[] =>
   isLong ? [1, 10_001, 20_001, 30_001, 40_001] : [shownBy[name] ?? 1];
 const shownBy: Readonly<Record<string, number>> = {
@@ -22,7 +25,7 @@ const shownBy: Readonly<Record<string, number>> = {
 };
 /** Few bugs need more than forty seeds; docs/gallery.md has the figures. */
 const seedsMax = isLong ? 4000 : 1000;
-/** Maximum number of these seeds that are also run without the bug. Other tests run many more on the correct code. */
+/** Maximum number of seeds to rerun without the bug. Other tests run many more on the correct code. */
 const soundSeedsMax = isLong ? 4000 : 5;
 
 describe('random schedules', () => {

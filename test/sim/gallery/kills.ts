@@ -1,6 +1,6 @@
 /**
- * Measures how many seeds random schedules need to reveal a bug, by its own property and by agreement. A bug that
- * breaks only progress shows as a missing decision.
+ * Counts the random schedules needed to reveal a bug: once until the bug's listed property is violated, and once until
+ * agreement is. A bug that breaks only progress shows as a missing decision.
  */
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { PropertyName } from '../../../src/checker/verdict.js';
@@ -16,13 +16,13 @@ import { verdictAlone } from '../judged.js';
 export const isOfDecrees = ({ name }: BrokenVersion): boolean =>
   brokenSingleDecreeVersions.some((each) => each.name === name);
 
-/** Whether the bug is expected to break agreement. Most bugs of logs and broadcasts do not, nor do bugs of progress. */
+/** Whether the bug is expected to break agreement. Progress bugs do not, nor do most log and broadcast bugs. */
 export const breaksAgreement = (brokenVersion: BrokenVersion): boolean =>
   isOfDecrees(brokenVersion) && brokenVersion.breaks !== 'progress';
 
 /**
- * Number of seeds until the bug's own property (`inner`) and agreement were violated; null if that did not happen
- * within the limit.
+ * Seeds needed to violate the bug's listed property (`inner`), and seeds needed to violate agreement. A count is null
+ * if the seed limit was reached first.
  */
 export type Kill = { readonly inner: number | null; readonly agreement: number | null };
 

@@ -1,6 +1,6 @@
 /**
- * Random schedules of a replicated log reveal its bugs by the properties that they break, except those that need a
- * scenario. The correct protocol code passes the same seeds.
+ * Random schedules of a replicated log reveal each bug through the property that it breaks. Bugs that need a
+ * handwritten scenario are skipped. The correct protocol code passes the same seeds.
  */
 import { describe, expect, test } from 'vitest';
 import { brokenLogVersions } from '../../../src/sim/gallery/broken-versions.js';
@@ -8,7 +8,7 @@ import { killOf, runExhibit } from './kills.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Returns the first seed of each search. The quick run starts at the first seed that reveals the bug. */
+/** Returns where each search starts. Unless PAXOS_TUI_LONG is set, that is the first seed that reveals the bug. */
 const beginningsOf = (name: string): readonly number[] => (isLong ? [1, 10_001, 20_001] : [shownBy[name] ?? 1]);
 const shownBy: Readonly<Record<string, number>> = {
   'forgets-mark': 19,

@@ -1,4 +1,4 @@
-/** The cluster of a replicated log in which random schedules soon reveal a bug. */
+/** A replicated-log cluster, tuned so that random schedules reveal bugs quickly. */
 import { nodeId, type NodeId } from '../../../src/paxos/ballot.js';
 import type { LogSettings } from '../../../src/paxos/log-settings.js';
 import type { LogBugName, BugName } from '../../../src/paxos/bugs.js';
@@ -18,8 +18,8 @@ export const shownByHandAlone: ReadonlySet<BugName> = new Set<LogBugName>([
 ]);
 
 /**
- * Returns a preset in which each client has one lane for each of three shared keys. A lane appends unique values and
- * reads them, or only reads.
+ * Returns a preset in which each client has one lane (a sequence of requests) for each of three shared keys. A lane
+ * appends unique values and reads them, or only reads.
  */
 export function logSwarmPreset(swarm: LogBugSetup, quirks: readonly BugName[]): Preset {
   let next = 0;

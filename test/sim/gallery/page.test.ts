@@ -1,4 +1,4 @@
-/** docs/gallery.md describes the gallery as it is. Its numbers are measured by the benchmark that writes the page. */
+/** Checks that docs/gallery.md, the list of broken versions, is up to date. A benchmark measures its numbers. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {

@@ -1,6 +1,6 @@
 /**
  * The scenarios of the gallery. Each ends with the violation that its bug causes, and the same commands do no harm
- * without the bug. `vitest -u` rewrites them; review the differences.
+ * without the bug. `vitest -u` rewrites the scenario files; review the differences.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Random schedules of replicas that are started by hand. The first disk of a node is unknown, so each replica itself
- * finds out which log the others have.
+ * Random schedules of replicas that are started by hand. No supervisor tells a replica whether its empty disk is its
+ * first, so it must ask the others whether a log exists.
  */
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';

@@ -1,7 +1,7 @@
 /**
- * Random schedules of nodes under load. Messages that have arrived are processed as one batch, and the messages of its
- * steps are joined. The checker receives each step with its messages, so it finds a message that claims more than the
- * step did.
+ * Random schedules of nodes under load. A node processes its waiting input as one batch, and joins the replies of these
+ * steps into fewer messages. The checker compares each step with its messages, so it catches a joined message that
+ * claims more than the step did.
  */
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../src/checker/verdict.js';

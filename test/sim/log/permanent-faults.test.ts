@@ -1,6 +1,6 @@
 /**
  * Faults that never end, which a log must tolerate as long as a quorum runs and can communicate: long delays, links
- * that work in only one direction, and exactly as many members as phase 2 needs.
+ * that work in only one direction, and so few running members that phase 2 needs them all.
  */
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
@@ -107,8 +107,8 @@ function createHasty(options: MachineOptions): Machine {
 }
 
 /**
- * A broken leader that counts each member's last heartbeat reply as if it had arrived after the request for a
- * membership change.
+ * A broken leader that trusts stale heartbeat replies: it counts each member's last reply, even one from before the
+ * request for a membership change.
  */
 function createCredulous(options: MachineOptions): Machine {
   const machine = createMachine(options);

@@ -1,4 +1,4 @@
-/** Small copies of presets of logs. All numbers are smaller, but the kind of cluster stays the same. */
+/** Scaled-down copies of the log presets. All numbers are smaller, but the kind of cluster stays the same. */
 import { describe, expect, test } from 'vitest';
 import { replicasOf } from '../../../src/paxos/log-settings.js';
 import { listPresets } from '../../../src/preset/list.js';

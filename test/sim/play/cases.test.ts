@@ -1,6 +1,6 @@
 /**
- * The three cases that come with the program. Their results match the files, and each ends with the outcome that it
- * demonstrates.
+ * The playground's three example scenarios, case-1.txt to case-3.txt. Each must replay to the output stored in its
+ * file, and end with the outcome that it demonstrates.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Creates playgrounds for tests, from the text of a scenario or with friends who know nothing yet. */
+/** Creates playgrounds for tests, either from the text of a scenario or with fresh nodes. */
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { Playground } from '../../../src/schema/playground.js';
 import { createPlayground } from '../../../src/sim/play/playground.js';

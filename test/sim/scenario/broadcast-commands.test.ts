@@ -1,4 +1,4 @@
-/** The commands of scenarios about an atomic broadcast, and nodes that start late, twice or by hand. */
+/** Scenario commands for an atomic broadcast. Also covers nodes that start late, run twice, or are started by hand. */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
@@ -12,9 +12,7 @@ function replayed(commands: readonly string[]) {
   return replay;
 }
 
-/**
- * Replays the commands in a cluster of c1 p1 p2 a1 a2 a3 and l1, which starts late. Returns the last command's output.
- */
+/** Replays the commands on c1, p1, p2, a1 to a3, and a late-starting l1. Returns the last command's output. */
 const lastSaid = (...commands: readonly string[]): readonly string[] =>
   replayed([cluster, ...commands]).blocks.at(-1)?.actualLines ?? [];
 

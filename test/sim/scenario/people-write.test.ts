@@ -5,7 +5,7 @@ import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 const begin = 'cluster proposers=1 acceptors=3 learners=1 clients=1';
-/** Commands that are valid at any time, and a comment. */
+/** Sample lines: one comment, and commands that are valid at any time. */
 const written = [
   'propose c5 value=tea',
   'deliver everything',

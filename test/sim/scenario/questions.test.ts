@@ -1,6 +1,6 @@
 /**
- * The questions in questions.txt. The run of each one demonstrates its rule, and the same messages without the rule
- * violate a property.
+ * Each question in questions.txt is about one rule of the protocol, and has a scenario that demonstrates the rule. With
+ * the rule turned off, the same messages must violate a property.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -81,7 +81,7 @@ test.each(rules)('$question Without $bug', ({ rule }) => {
   expect(brokenProperties(withRule)).toEqual([]);
   const broken = brokenProperties(withoutRule);
   expect(broken.some((name) => name === 'agreement' || name === brokenVersionOf(rule.bug).breaks)).toBe(true);
-  // The first screen comes after the setup, and before the steps that answer the question.
+  // The user first sees the scenario after the setup, and before the steps that answer the question.
   for (const run of [withRule, withoutRule]) {
     const { openingStepCount, setUpStepCount, script } = run;
     expect(earlyComments(run)).toEqual([]);

@@ -1,6 +1,7 @@
 /**
- * Scenarios that users wrote with a released version. Version 0.1.0 wrote ballots with the ids of nodes: 1.0 for 1.p0
- * or 1.r0. Sentences are compared by their facts, so an improved wording does not break a user's scenario.
+ * Scenarios that users wrote with a released version. Version 0.1.0 wrote ballots with node ids, such as "1.0" for
+ * today's "1.p0" or "1.r0". Sentences are compared by the nodes and numbers that they mention, so rewording does not
+ * break a user's scenario.
  */
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';

@@ -1,6 +1,6 @@
 /**
- * Shrinks a failing seed of an atomic broadcast to a short scenario with the same violation. No command of it can be
- * removed.
+ * Shrinks a failing seed of an atomic broadcast to a short scenario with the same violation. Every remaining command is
+ * needed.
  */
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';

@@ -1,6 +1,6 @@
 /**
- * Shrinks failing seeds of a replicated log to short scenarios with the same violation. No command of them can be
- * removed.
+ * Shrinks failing seeds of a replicated log to short scenarios with the same violation. Every remaining command is
+ * needed.
  */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
@@ -26,7 +26,7 @@ const longer: readonly [LogBugName, number][] = [
   ['proposes-over-reports', 4],
 ];
 
-/** Shrinks the first failing seed whose violation commands can reproduce. They cannot reproduce every timed run. */
+/** Shrinks the first failing seed that can be replayed as scenario commands. Not every run with a clock can. */
 function shrinkFirst(quirk: LogBugName): ShrunkSeed {
   const preset = exhibitPreset(brokenVersionOf(quirk), [quirk]);
   const { logProfile } = logBugSetupOf(quirk);

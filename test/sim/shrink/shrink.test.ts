@@ -1,5 +1,5 @@
 /**
- * Shrinks failing seeds to short scenarios with the same violation. No command of them can be removed, and the result
+ * Shrinks failing seeds to short scenarios with the same violation. Every remaining command is needed, and the result
  * is always the same.
  */
 import { describe, expect, test } from 'vitest';
@@ -122,7 +122,7 @@ describe('shrinking keeps only what the violation needs', () => {
   });
 });
 
-/** A bug that needs the election: a learner miscounts votes only after it has received a role message. */
+/** A bug that needs the election: a learner miscounts votes only after the leader has assigned its role. */
 function learnsFromOneVoteOnceElected(options: MachineOptions): Machine {
   const [right, wrong] = [createMachine(options), learnsFromOneVote(options)];
   let hasRole = false;

@@ -1,4 +1,4 @@
-/** The home screen: its entries at every size, its keys, and the search for an entry by words. */
+/** The home screen: its entries at every terminal size, its keys, and the search for an entry by words. */
 import { renderToString } from 'ink';
 import { describe, expect, test } from 'vitest';
 import { builtInEntries } from '../../../src/cli/dashboard/home-entries.js';
@@ -149,6 +149,6 @@ test('] and [ follow the order of the home screen, starting in the current secti
   const inRun = chooseNextSection(home, 1);
   expect(nextOf(inRun)).toEqual({ ...run3, name: 'duel' });
   expect(nextOf(inRun, -1)).toEqual({ ...run3, name: 'run2' });
-  // stress is not in the Learn section, so its neighbour comes from the list of all presets.
+  // The preset `stress` is not in the Learn section, so its neighbour comes from the list of all presets.
   expect(adjacentTarget(home, { ...run3, name: 'stress' }, 1)).toEqual({ ...run3, name: 'join' });
 });

@@ -1,4 +1,4 @@
-/** Guides through a run: a lecture, which only q ends, and the events that prove a violation. */
+/** Two kinds of guided walkthrough: a lecture, and the evidence for a violation. Only the q key ends a lecture. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';

@@ -1,7 +1,4 @@
-/**
- * Each step of the tour and each challenge. It is not completed at its beginning or by wrong actions, only by the right
- * ones.
- */
+/** The steps of the tour, and the challenges. Each starts unsolved, and only the right actions complete it. */
 import { describe, expect, test } from 'vitest';
 import { createTourPlayground } from '../../../src/cli/play/open-playground.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
@@ -331,7 +328,8 @@ describe('the tour banner and the navigation between steps', () => {
     const midst = left(left(fresh, 'duel', false), 'new-leader', true);
     const [tourLine, logLine] = ['Tour (on at 10 of 13): duel', 'Log (on at 2 of 3): new-seat'];
     expect(offered(midst)).toEqual([tourLine, logLine, 'Break it: break-promises']);
-    // A finished tour starts from the beginning. Challenges keep no progress, since each has its own entry.
+    // A finished tour starts from the beginning. Challenges keep no progress, since each has its own entry on the home
+    // screen.
     const through = left(left(midst, 'no-op', true), 'find-the-rule', false);
     expect(offered(through)).toEqual(['Tour: ballot', logLine, 'Break it: break-promises']);
   });

@@ -1,7 +1,4 @@
-/**
- * The space-time diagram in characters. No message is missing or drawn twice, and lines across the diagram are at the
- * right places.
- */
+/** The space-time diagram as text. No message is missing or drawn twice, and full-width lines are in the right rows. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../src/faults/settings.js';
@@ -55,7 +52,7 @@ function sentIn(records: readonly TraceRecord[]): readonly string[] {
   });
 }
 
-/** Counts the messages in a drawn row: one for each arrowhead, or the digit next to the arrowhead. */
+/** Counts the messages in a drawn row. An arrowhead counts as one, unless a digit next to it gives the number. */
 function countedIn(drawing: string): number {
   const [left = '', right = ''] = drawing.split('●');
   const heads = [...left.matchAll(/[◄◁✕](\d)?/g), ...right.matchAll(/(\d)?[►▷✕]/g)];

@@ -1,6 +1,6 @@
 /**
- * The explanation of each step: blocks of commands, and the sentences about the last one. `vitest -u` rewrites the
- * sentences; review each change.
+ * The explanation of each step, checked against a golden file. Each block has commands, followed by the explanation of
+ * its last command. `vitest -u` rewrites the explanations; review each change.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

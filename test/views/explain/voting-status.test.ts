@@ -1,6 +1,6 @@
 /**
- * The explanation of an acceptor's reply must match the message that it sent, not the content of its disk. The test
- * searches random schedules of every broken version, in which nodes send one thing and write another.
+ * The explanation of an acceptor's reply must match the message that it sent, not the content of its disk. Broken nodes
+ * may send one thing and write another, so the test searches random schedules of every broken version.
  */
 import { expect, test } from 'vitest';
 import { ballotFormatterOf, labelOf } from '../../../src/paxos/configuration.js';

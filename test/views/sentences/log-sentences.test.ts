@@ -1,6 +1,4 @@
-/**
- * Sentences of the event log about a replicated log. They give reasons, and there is at most one line for each slot.
- */
+/** Event log sentences for a replicated log. They say why things happen, with at most one line for each slot. */
 import { describe, expect, test } from 'vitest';
 import { persist, send } from '../../../src/paxos/effect.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
@@ -9,7 +7,7 @@ import type { SentenceLevel } from '../../../src/views/sentences/sentence.js';
 import { b } from '../../checker/trace-script.js';
 import { batch, c4, LogScript, r0, r1, r2, r3, slotOf } from '../log-script.js';
 
-/** Label and sentence, as a headless run prints it without times. */
+/** Returns each sentence with its node's label, like the output of a headless run without the times. */
 function linesOf(records: readonly TraceRecord[], levels: readonly SentenceLevel[] = ['info', 'warning']): string[] {
   const view = createEventLog(10_000);
   for (const record of records) view.fold(record);
