@@ -88,9 +88,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      'In phase 2, a proposer asks the acceptors to accept (vote for) a value. An acceptor does so unless it has ' +
-      'promised a higher ballot. The proposer must take the value from the highest-ballot vote in its promises. ' +
-      'If they contain no vote, any value will do.',
+      'In phase 2, a proposer asks the acceptors to accept (vote for) a value, which they do unless they have ' +
+      'promised a higher ballot. If the promises reported votes, the proposer must use the value with the highest ' +
+      'ballot; otherwise any value will do.',
     screenLocation: 'node table, column accepted',
   },
   {

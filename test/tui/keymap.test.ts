@@ -75,7 +75,7 @@ describe('the table of keys', () => {
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],
     ['undo', /^undo the last/],
-    ['diagram', /^replace the (?:log|Story pane) with a diagram of who sends what to whom/],
+    ['diagram', /^replace the (?:event log|Story pane) with a diagram of who sends what to whom/],
     ['why', /^show the promises and votes/],
     ['home', /^go home/],
     ['begin again', /^end this run and start it again|^start over/],

@@ -49,7 +49,7 @@ describe('after a decision', () => {
     expect(undecided.cluster.nodes.get(client)?.decidedProposal).toBeNull();
     const state = stateAt(120, 30, { selected: client });
     expect(press(state, undecided, 'y').state.overlay?.type).toBe('certificate');
-    expect(press(state, factsAfter(firstVoted - 1), 'y').state.notice?.text).toContain('has not decided yet');
+    expect(press(state, factsAfter(firstVoted - 1), 'y').state.notice?.text).toContain('has not decided at this point');
     const asked = press({ ...state, atEvent: firstVoted }, factsAfter(firstVoted), 'y').state;
     const { decisionReasons } = new PastView(feed).shownState(asked, false);
     const page = currentPage(asked, { ...factsAfter(firstVoted), decisionReasons });

@@ -335,7 +335,7 @@ export class ValidityChecker {
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
-        `the recording does not show which client submitted ${value} in decree ${decree}`,
+        `the recording does not show whether any client submitted ${value} in decree ${decree}`,
       );
       return;
     }

@@ -115,6 +115,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/delays a command \((.+)\) until /, 'delays the command "$1" until '],
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
   [' are up, but the cluster cannot form', ' are running, but the cluster cannot form'],
+  [/the leader delays the command "(members [^"]*)"/, '$1'],
 ];
 
 /** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */

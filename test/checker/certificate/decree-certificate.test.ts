@@ -160,7 +160,7 @@ test('a chain of three ballots also shows the lower reported votes that were not
   const [certificate] = certify(script.records).certificatesOf(decree);
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
-    expect.stringMatching(/because a4 reported 2\.p1 = x; a3 reported 1\.p0 = x, but that ballot is lower \(/),
+    expect.stringMatching(/because a4 reported 2\.p1 = x; a3 reported 1\.p0 = x, but that ballot is lower\./),
   );
 });
 

@@ -227,7 +227,7 @@ test("a proposer that relays a client's requests is described as forwarding, not
   const wordsOf = (node: NodeId): readonly string[] =>
     rowsOf(records, true).flatMap((row) => (row.nodes.includes(node) ? [rowSentence(row, diagramNames)] : []));
   const spoken = wordsOf(nodeInGroup('proposers', 2)).filter((words) => /^(?:forwards|submits)/.test(words));
-  expect(spoken[0]).toBe("forwards c1's requests to the leader, since c1 seems unable to reach it");
+  expect(spoken[0]).toBe("forwards c1's requests to the leader, since c1 seems unable to reach the leader");
   expect(spoken.slice(1).filter((words) => !/^forwards \d+, /.test(words))).toEqual([]);
   expect(wordsOf(nodeInGroup('clients', 1)).filter((words) => /^forwards/.test(words))).toEqual([]);
 });
