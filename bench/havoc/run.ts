@@ -23,7 +23,7 @@ export type HavocOptions = Counts & {
   readonly seed: number;
   /** The longest duration of a fault. A fault that was planned to last longer is healed after this time. */
   readonly holdMaxMs: number;
-  /** The wall clock of all workers jumps a hundred times per second, to an offset of up to this many ms. */
+  /** Largest jump of the workers' wall clock, in milliseconds. The clock jumps a hundred times per second. */
   readonly steps: number;
   /** The path of wall-clock.cjs, which makes the wall clock jump. */
   readonly wallClockPath: string;

@@ -216,7 +216,9 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   if (ports.length !== count && ports.length !== replicas) {
     // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
     const wish =
-      replicas === count ? 'one per process' : `one per replica and client, or ${replicas} for just the replicas`;
+      replicas === count
+        ? 'one per process'
+        : `one for each replica and each client, or ${replicas} for just the replicas`;
     return { path, text: `expected ${count} ports, ${wish}, found ${ports.length}` };
   }
   const again = ports.findIndex((port, index) => ports.indexOf(port) < index);

@@ -458,7 +458,7 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
-/** Returns the list that has the focus: the messages, or else the log. The diagram uses the settings of the log. */
+/** Returns the list that keys act on. While the diagram is open, this is the event log, whose settings it shares. */
 export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
   focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
 

@@ -270,8 +270,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'incarnation',
     text:
-      'A number that counts how often a node has started: each restart adds one. Messages carry it, so that nobody ' +
-      'mistakes an old answer for a new one.',
+      "A node's start number: 1 at its first start, and one more after each restart. Messages carry it, so that " +
+      'nobody mistakes an old answer for a new one.',
     screenLocation: 'page of a node (press Enter)',
     runWords: 'an acceptor crashes and restarts',
   },

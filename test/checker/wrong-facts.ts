@@ -42,7 +42,7 @@ export const snapshotEvery = 3;
 const [low, high] = [b('0.0'), b('99.1')];
 const other = formatCommand({ session: 1, sequence: 1, acknowledgedUpTo: 0, operation: 'put a 9' });
 const otherDigest = digestOfText(other);
-/** Selects slots before a replica's last one. Omitting the last is no violation: the replica may just be behind. */
+/** Selects the first slots. If a falsified trace lacked only the last slot, the replica would just seem to lag. */
 const isEarly = (at: number): boolean => at < 3;
 const withOtherDisk = (configuration: MemberConfiguration): MemberConfiguration => ({
   ...configuration,

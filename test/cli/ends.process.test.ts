@@ -151,7 +151,7 @@ describe('recordings', () => {
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
     expect([0, 4]).toContain(code); // Depending on timing, some nodes may not know the decision yet.
-    expect(stdout).toMatch(/^the expectation (?:held|could not be checked): /m);
+    expect(stdout).toMatch(/^(?:the expectation held|the preset's expected outcome could not be checked): /m);
   });
 
   test('a truncated recording gives exit code 4 if the expectation had not held yet, and otherwise 0', async () => {

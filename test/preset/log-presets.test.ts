@@ -213,7 +213,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports, one per replica and client, or 3 for just the replicas, found 4',
+    'transport.ports: expected 5 ports, one for each replica and each client, or 3 for just the replicas, found 4',
   ],
 ];
 

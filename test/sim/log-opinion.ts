@@ -59,7 +59,7 @@ type Votes = {
   readonly disks: Map<NodeId, string>;
   /** For each slot and ballot: the value, and who persisted it. An entry of `by` is a node id and a disk id. */
   readonly accepted: Map<string, { readonly value: string; readonly by: Set<string> }>;
-  /** The node and disk that own each ballot and each member id. Both kinds of key share this map. */
+  /** Maps each ballot and each member id to its owner, which is a node with its disk. */
   readonly owners: Map<string, string>;
   readonly digests: Map<Slot, number>;
   /** Maps a snapshot's slot to the digest of the whole state, including the members. */

@@ -32,7 +32,7 @@ const harm: fc.Arbitrary<FaultEffect> = fc.oneof(
   fc.integer({ min: 1, max: 5_000 }).map((ms) => ({ kind: 'delay' as const, minMs: ms, maxMs: ms })),
   fc.constant({ kind: 'hold' as const }),
 );
-/** Omits message types shown under another name, such as slot-prepare: what "prepare" means depends on the protocol. */
+/** Only message types whose name on the screen is unchanged. For example, slot-prepare appears as "prepare". */
 const named = messageTypes.filter((type) => messageName(type) === type);
 const types = fc.option(fc.subarray(named, { minLength: 1 }));
 export const linkFault: fc.Arbitrary<LinkFault> = fc.record({

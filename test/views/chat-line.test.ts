@@ -1,4 +1,4 @@
-/** A line in a chat is text. It is a command only if it could not be meant as text. */
+/** A line in a chat is sent as a message, unless it is clearly a command. */
 import { expect, test } from 'vitest';
 import { completeChatCommand, parseChatLine } from '../../src/views/app-usage.js';
 

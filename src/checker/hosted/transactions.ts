@@ -393,7 +393,8 @@ export class TransactionChecker implements WorkloadChecker {
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
       // An unanswered transaction may have been aborted, and `read-uncommitted` forbids write cycles only among
-      // committed transactions. So its edges get their own kind, `openWrite`, which the search ignores for that model.
+      // committed transactions. So edges of an unanswered transaction get their own kind, `openWrite`, and the check
+      // for `read-uncommitted` ignores them.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {

@@ -39,7 +39,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned all slots in order, without a gap (after a restart, it begins again)',
+    broadcastSentence: 'each learner learned all slots in order, without a gap (a restarted learner begins again)',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',

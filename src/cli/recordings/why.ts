@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but skips `#finalReason`. Used for the end record that we make up for a truncated recording. That
-   * record must not change the explanation of why nothing is decided.
+   * Like `fold`, but does not update the explanation of why nothing is decided. Used for the end record that we make up
+   * for a truncated recording.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

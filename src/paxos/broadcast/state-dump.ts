@@ -127,7 +127,7 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
-      `it must still propose the values that it found in the promises for ${proposalsToAdopt.size} slots`,
+      `it has yet to propose again in ${proposalsToAdopt.size} slots that already have votes`,
     ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
     [

@@ -100,7 +100,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // Only the `scout-resend` timer makes a candidate give up.
+    resetElectionTimer(replica, effects); // A candidate times out on `scout-resend`, not on this timer.
   }
 }
 

@@ -129,7 +129,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // This node is idle, so the token is left over from before its restart.
+  // If this node is idle, the token is left over from before its restart.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }

@@ -347,9 +347,9 @@ export const createVisitedStates = (): VisitedStates => new VisitedTable();
  * A hash table that maps the fingerprint of each visited state to the fingerprint of its parent. It uses open
  * addressing with linear probing, and grows when it is two thirds full.
  *
- * A fingerprint is two numbers. The second number is never 0, so 0 marks an empty bucket. Its highest bits select the
- * bucket, so entries keep their order when the table grows. Parents are in a separate array, since most lookups do not
- * need them.
+ * A fingerprint is two numbers. The second number is never 0, so 0 marks an empty bucket. The highest bits of
+ * that number select the bucket. Growing the table only adds a lower bit, so entries keep their order. Parents are in a
+ * separate array, since most lookups do not need them.
  */
 class VisitedTable implements VisitedStates {
   #bits = initialTableBits;

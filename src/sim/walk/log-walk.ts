@@ -233,7 +233,7 @@ function decideOnStoppingReplicas(
   }
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
   const detail = isTold
-    ? `but is cut off from ${processNamesOf(gone)}. The cut-off replicas can fetch the decisions afterwards`
+    ? `but cannot reach ${processNamesOf(gone)}, who can fetch the decisions afterwards`
     : 'but its heartbeats, which would announce the decisions, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }

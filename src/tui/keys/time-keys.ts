@@ -113,7 +113,7 @@ export const timeKeys: KeySection = {
     {
       keys: 'A',
       hint: 'continue here',
-      label: 'continue a simulation from this past event; the old and the new run are kept as two branches',
+      label: 'start a second simulation from this past event; both runs are kept, as two branches',
       effect: branch,
       whyUnavailable: mayBranch,
     },

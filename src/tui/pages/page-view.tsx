@@ -57,7 +57,7 @@ type ScrollingRowsProps = Omit<PageViewProps, 'page'> & {
   /** A row between the title and the scrolling rows. */
   readonly head?: ReactNode;
   readonly offset: number;
-  /** Names of the keys that scroll. The text is empty if the footer names these keys. */
+  /** A hint that lists the keys for scrolling. Empty if the footer shows them already. */
   readonly keys?: string;
   readonly children: readonly ReactNode[];
 };

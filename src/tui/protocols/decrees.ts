@@ -97,7 +97,7 @@ function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
 }
 
-/** The state of the process. In the first ring election, a node without a countdown shows the token that it sent. */
+/** Text of the state column. During the first ring election, it may show the token that the node has sent instead. */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;
   const isElecting = processState === 'up' && facts.cluster.leader === null && !hasAssignedRole;

@@ -205,8 +205,8 @@ test('a second acceptor with the same id does not hide the replies of the real m
   stage.expire(p1, 'acceptor-probe', 3);
   stage.expire(l1, 'learn');
   stage.submit(p1, 'x');
-  // With acceptor 2 stopped, a quorum needs acceptors 1 and 3. `twin` has acceptor 1's id and replies between the two,
-  // so it could overwrite acceptor 1's reply.
+  // With acceptor 2 stopped, a quorum needs acceptors 1 and 3. `twin` has acceptor 1's id. Its reply arrives second,
+  // so it could overwrite the reply of acceptor 1.
   stage.stop(p1, a2);
   stage.start(p2, twin);
   stage.among([[p2, a1, twin, a3, l1]]);

@@ -104,7 +104,7 @@ describe('a log and a broadcast', () => {
     const text = mermaidOf(diagram);
     expect(text).toMatch(line);
     expect(text).not.toMatch(/\bn\d+\b|[0-9a-z]+\.[0-9a-z]+\.[0-9a-z]+#58;/);
-    // Heartbeats are drawn only if they cause something, and every moment has a mark or an arrow.
+    // These status messages cause nothing, so they are not drawn. Still, no moment of the diagram may be empty.
     expect(diagram.arrows.filter(({ message }) => message.type === 'replica-status')).toEqual([]);
     const touched = new Set(
       diagram.arrows.flatMap(({ sentMomentIndex, endMomentIndex }) => [sentMomentIndex, endMomentIndex]),
