@@ -9,6 +9,8 @@ process.env.NODE_ENV = 'production';
 
 /** Tests that start programs, workers or terminals, or use all cores. */
 const processes = 'test/**/*.process.test.ts';
+/** Tests with processes that take too long for `npm test`. They try whole commands, such as `hunt`. */
+const slow = 'test/**/*.slow.test.ts';
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';
 
@@ -22,6 +24,12 @@ const limits = { testTimeout: limitMs, hookTimeout: limitMs };
  * modules that these have loaded. Only a file that replaces modules has a process of its own.
  */
 const besideOthers = { maxWorkers: 2 * availableParallelism(), sequence: { groupOrder: 1 } };
+const withProcesses = {
+  setupFiles: ['test/cli/remove-temporary-folders.ts'],
+  ...limits,
+  ...besideOthers,
+  isolate: false,
+};
 
 export default defineConfig({
   test: {
@@ -30,22 +38,14 @@ export default defineConfig({
         test: {
           name: 'pure',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: [processes, alone],
+          exclude: [processes, slow, alone],
           ...limits,
           maxWorkers: availableParallelism(),
           isolate: false,
         },
       },
-      {
-        test: {
-          name: 'processes',
-          include: [processes],
-          setupFiles: ['test/cli/remove-temporary-folders.ts'],
-          ...limits,
-          ...besideOthers,
-          isolate: false,
-        },
-      },
+      { test: { name: 'processes', include: [processes], ...withProcesses } },
+      { test: { name: 'slow', include: [slow], ...withProcesses } },
       { test: { name: 'alone', include: [alone], ...limits, ...besideOthers } },
     ],
   },

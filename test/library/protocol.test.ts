@@ -1,4 +1,4 @@
-/** User-defined protocols in virtual time. test/library/examples.process.test.ts runs the one from the manual. */
+/** User-defined protocols in virtual time. test/library/examples.slow.test.ts runs the one from the manual. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The library function `simulate`. test/library/examples.process.test.ts runs it from the installed package. */
+/** The library function `simulate`. test/library/examples.slow.test.ts runs it from the installed package. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
