@@ -16,7 +16,7 @@ import { ignoresHangUp } from '../../node/nohup.js';
 import { valueLengthMax } from '../../paxos/broadcast/timing.js';
 import { createBroadcastMachine } from '../../paxos/broadcast/machine.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../paxos/groups.js';
-import { type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
 import { loadPaxosConf, presetOfPaxosConf } from '../../by-hand/multicast-file.js';
 import {
@@ -37,7 +37,7 @@ import {
 } from './learned-output.js';
 import { errorReason } from '../../schema/system-reason.js';
 import type { Readable } from 'node:stream';
-import type { Ballot, NodeId } from '../../paxos/ballot.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
 import { printable } from '../../views/printable.js';
 import { datagramRefusalWords, ignoredReasonWords } from '../../views/message-words.js';
@@ -243,7 +243,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
     warn(told.size < warningsMax ? sentence : `${sentence}; further warnings are not logged`);
   };
   const label = (node: NodeId): string => labelOf(configuration, node);
-  const ballotText = ({ round, node }: Ballot): string => `${round}.${label(node)}`;
+  const ballotText = ballotFormatterOf(configuration);
   return {
     logRecord(record) {
       if (record.kind === 'refused') {
