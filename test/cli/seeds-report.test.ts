@@ -10,7 +10,7 @@ import {
   missingSeedLines,
   summaryLines,
 } from '../../src/cli/prove/seeds-report-file.js';
-import { singleDecreeCoverageGoals } from '../../src/sim/coverage-goals.js';
+import { describeCoverageGoal, singleDecreeCoverageGoals } from '../../src/sim/coverage-goals.js';
 import { emptyReport, type SeedFailure, type SeedsReport } from '../../src/sim/seeds.js';
 
 const half: SeedsReport = {
@@ -146,6 +146,14 @@ describe('the summary', () => {
       'none of 1,001 seeds led to these situations; ' +
         'they may be impossible in this cluster (for example, a duel needs two proposers)',
     ]);
+  });
+
+  test('names only five missing goals after a few seeds, and all of them after many', () => {
+    const reached = Object.fromEntries(Object.entries(all).slice(7));
+    const seventh = describeCoverageGoal(singleDecreeCoverageGoals[6] ?? '');
+    expect(linesOf(10, reached)[2]).toMatch(/, and 2 more$/);
+    expect(linesOf(10, reached)[2]).not.toContain(seventh);
+    expect(linesOf(1_001, reached)[2]).toContain(seventh);
   });
 
   test('describes a missing goal in plain words if its name is unclear', () => {
