@@ -9,6 +9,13 @@ import type { HostedEnvelope } from './network.js';
 import type { NetworkParticipant, TraceReporter } from './trace-reports.js';
 import type { MessageBody } from '../paxos/hosted.js';
 
+type QueuedRequest = {
+  readonly request: MessageBody;
+  readonly isFinal: boolean;
+  readonly target: NetworkParticipant;
+  readonly onAnswer: (answer: MessageBody) => void;
+};
+
 type PendingRequest = {
   readonly sequence: number;
   readonly messageId: number;
@@ -56,6 +63,8 @@ export class HostedClient {
   readonly #reports: TraceReporter;
   readonly #send: (hostedEnvelope: HostedEnvelope) => void;
   #pending: PendingRequest | null = null;
+  /** Requests that wait until the pending request is answered. */
+  readonly #queue: QueuedRequest[] = [];
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
@@ -85,40 +94,46 @@ export class HostedClient {
   }
 
   /**
-   * Sends a request. Resolves with the body of the answer. If the program does not answer, resolves with an error body
-   * that the client makes itself.
+   * Sends a request as soon as all earlier ones are answered. Resolves with the body of the answer. If the program does
+   * not answer, resolves with an error body that the client makes itself.
    */
   sendRequest(request: MessageBody, isFinal = false, target = this.target): Promise<MessageBody> {
+    return new Promise((onAnswer) => {
+      this.#queue.push({ request, isFinal, target, onAnswer });
+      this.#sendNext();
+    });
+  }
+
+  #sendNext(): void {
+    const next = this.isFree ? this.#queue.shift() : undefined;
+    if (next === undefined) return;
+    const { request, isFinal, target, onAnswer } = next;
     const sequence = this.#operations++;
     const messageId = ++this.#messages;
     const operation = JSON.stringify(isFinal ? { ...request, final: true } : request);
     const body = { ...request, msg_id: messageId };
     const text = JSON.stringify(body);
     const { participant } = this;
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#handleTimeout(), answerTimeoutMs);
-      const messageCountAtSend = this.#messageCountOf(target);
-      this.#pending = {
-        sequence,
-        messageId,
-        target,
-        timer,
-        onAnswer: resolve,
-        messageCountAtSend,
-        isOneRequestBehind: false,
-      };
-      const step = this.#reports.reportStep(
-        participant,
-        { type: 'act' },
-        [
-          { type: 'invoke', session: 0, sequence, operation },
-          { type: 'send', to: [target.node], message: { type: 'json', body: text } },
-        ],
-        null,
-      );
-      const key = { from: participant.node, incarnation: participant.incarnation, step, part: 0 };
-      this.#send({ key, from: participant, src: participant.name, to: target, body, text });
-    });
+    this.#pending = {
+      sequence,
+      messageId,
+      target,
+      timer: setTimeout(() => this.#handleTimeout(), answerTimeoutMs),
+      onAnswer,
+      messageCountAtSend: this.#messageCountOf(target),
+      isOneRequestBehind: false,
+    };
+    const step = this.#reports.reportStep(
+      participant,
+      { type: 'act' },
+      [
+        { type: 'invoke', session: 0, sequence, operation },
+        { type: 'send', to: [target.node], message: { type: 'json', body: text } },
+      ],
+      null,
+    );
+    const key = { from: participant.node, incarnation: participant.incarnation, step, part: 0 };
+    this.#send({ key, from: participant, src: participant.name, to: target, body, text });
   }
 
   /**
@@ -148,6 +163,7 @@ export class HostedClient {
   close(): void {
     if (this.#pending !== null) clearTimeout(this.#pending.timer);
     this.#pending = null;
+    this.#queue.length = 0;
   }
 
   #handleTimeout(): void {
@@ -182,5 +198,6 @@ export class HostedClient {
       this.#reports.reportStep(this.participant, { type: 'message', from: reply.from, message }, [respond], reply.key);
     }
     asked.onAnswer(answer);
+    this.#sendNext();
   }
 }

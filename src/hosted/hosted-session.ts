@@ -377,10 +377,11 @@ class HostedSession {
     }
     if (typeof body !== 'object' || body === null || !('type' in body) || typeof body.type !== 'string')
       return requestRejected('expected the body of a request, such as {"type": "read", "key": 1}');
-    const client = [...this.#clients.values()].find(
-      ({ participant, isFree }) => isFree && (wished === null || participant.node === wished),
+    const clients = [...this.#clients.values()].filter(
+      ({ participant }) => wished === null || participant.node === wished,
     );
-    if (client === undefined) return requestRejected('all clients are waiting for an answer: try again in a moment');
+    const client = clients.find(({ isFree }) => isFree) ?? clients[0];
+    if (client === undefined) return requestRejected('only a client can send a request: select one, such as c1');
     void client.sendRequest({ ...body });
     return requestAccepted;
   }
