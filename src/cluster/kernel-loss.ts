@@ -3,7 +3,6 @@
  * receivers at once. The rules are added before the first worker starts, and removed at the end of the run. If this
  * program is killed, the clean-up process (guard.sh) removes them.
  */
-import { execa } from 'execa';
 import { type MulticastGroup, groupNames } from '../paxos/groups.js';
 import type { FaultRule } from '../faults/settings.js';
 import type { Preset } from '../schema/preset.js';
@@ -60,6 +59,7 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   // iptables is in /sbin, which the PATH of a user with sudo may not contain.
   const env = { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
   const options = { env, stdin: 'ignore', timeout: 10_000, reject: false } as const;
+  const { execa } = await import('execa'); // Loaded here, since few runs need it.
   const { failed, code, stderr, shortMessage } = await execa(
     'iptables',
     ['-w', '5', verb, ...match, ...chance],

@@ -1,6 +1,5 @@
 /** A worker process: its control link, and how it exits. */
-import type { ChildProcess } from 'node:child_process';
-import { execa } from 'execa';
+import { type ChildProcess, spawn } from 'node:child_process';
 import type { NodeId } from '../paxos/ballot.js';
 import type { Crash } from '../paxos/node-runner.js';
 import type { HubToWorker, PeerAddress, WorkerOptions } from '../schema/control.js';
@@ -127,18 +126,13 @@ export class WorkerProcess {
   }
 }
 
+/** Uses `spawn`, since the supervisor handles output and exit itself, and execa would add 2 ms for each worker. */
 function startWorker(workerPath: string): ChildProcess {
-  return execa(process.execPath, [workerPath], {
-    // These certificates are for connections to other hosts. A worker connects only to this machine, so it need not
-    // load them.
-    env: { NODE_EXTRA_CA_CERTS: undefined },
-    stdio: ['pipe', 'ignore', 'pipe'],
-    buffer: false,
-    reject: false,
-    // execa must not kill the workers. That is the supervisor's job, or the job of guard.sh if this process is killed.
-    cleanup: false,
-    forceKillAfterDelay: false,
-  });
+  // These certificates are for connections to other hosts. A worker connects only to this machine, so it need not load
+  // them.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  // If the start fails, the process has no id, and the caller reports that.
+  return spawn(process.execPath, [workerPath], { env, stdio: ['pipe', 'ignore', 'pipe'] }).on('error', () => {});
 }
 
 /**
