@@ -45,7 +45,7 @@ export const isSyntheticAnswer = (answer: MessageBody): boolean =>
   [timeoutAnswer, programExitedAnswer, notRunningAnswer].includes(answer);
 
 type HostedClientOptions = {
-  readonly traceReporter: TraceReporter;
+  readonly traceReporter: Pick<TraceReporter, 'reportStep'>;
   readonly send: (hostedEnvelope: HostedEnvelope) => void;
   /**
    * Called when a request times out. `isBehind` is true if the program seems to answer one request late: its answer to
@@ -60,7 +60,7 @@ export class HostedClient {
   readonly participant: NetworkParticipant;
   /** The program that receives the client's requests by default. */
   readonly target: NetworkParticipant;
-  readonly #reports: TraceReporter;
+  readonly #reports: HostedClientOptions['traceReporter'];
   readonly #send: (hostedEnvelope: HostedEnvelope) => void;
   #pending: PendingRequest | null = null;
   /** Requests that wait until the pending request is answered. */

@@ -17,20 +17,25 @@ function parseBase36(text: string, from: number, to: number): number {
 }
 
 /**
- * Numbers below this limit have at most two digits, and their texts are precomputed. A higher number takes its last two
- * digits from the same table. Its leading digits are reused from the previous call if they have not changed.
+ * Numbers below this limit have at most two digits, and their texts are cached. A higher number takes its last two
+ * digits from a cache, too. Its leading digits are reused from the previous call if they have not changed.
  */
 const cachedNumberCount = 36 ** 2;
-const paddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => number.toString(36).padStart(2, '0'));
-const unpaddedTexts = Array.from({ length: cachedNumberCount }, (_, number) => number.toString(36));
+const paddedTexts: (string | undefined)[] = Array(cachedNumberCount);
+const unpaddedTexts: (string | undefined)[] = Array(cachedNumberCount);
 const cachedLeadingDigits = { number: 1, text: '1' };
 
 /** Same as `toString(36)` for non-negative integers, but faster for consecutive numbers. */
 export function formatBase36(number: number): string {
-  if (number < cachedNumberCount) return unpaddedTexts[number] ?? number.toString(36);
+  if (number < cachedNumberCount) {
+    unpaddedTexts[number] ??= number.toString(36);
+    return unpaddedTexts[number];
+  }
   const before = Math.floor(number / cachedNumberCount);
+  const rest = number - before * cachedNumberCount;
   if (before !== cachedLeadingDigits.number) update(cachedLeadingDigits, { number: before, text: before.toString(36) });
-  return cachedLeadingDigits.text + (paddedTexts[number - before * cachedNumberCount] ?? '');
+  paddedTexts[rest] ??= rest.toString(36).padStart(2, '0');
+  return cachedLeadingDigits.text + paddedTexts[rest];
 }
 
 /**

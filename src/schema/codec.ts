@@ -33,23 +33,31 @@ export type FieldLayout<Value> = {
   readonly [Name in keyof Value as Exclude<Name, 'type'>]: Encoding<Exclude<Value[Name], undefined>>;
 };
 
-export const objectOf = <Value extends object>(layout: FieldLayout<Value>): Encoding<Value> =>
-  createEncoding(layout, null);
+export function objectOf<Value extends object>(layout: FieldLayout<Value>): Encoding<Value> {
+  const fields = Object.fromEntries(fieldsOf(layout).map(({ name, encoding }) => [name, encoding.shape]));
+  return { ...createObjectEncoding(layout, null), shape: { fields } };
+}
 
-function createEncoding<Value extends object>(layout: FieldLayout<Value>, type: string | null): Encoding<Value> {
-  const encodings = Object.entries(layout) as readonly [name: string, Encoding<unknown>][];
-  const fields = encodings.map(([name, { write, read }]) => ({ name, write, read }));
+const fieldsOf = (layout: { readonly [name: string]: unknown }) =>
+  Object.keys(layout).map((name) => ({ name, encoding: layout[name] as Encoding<unknown> }));
+
+type ObjectEncoding<Value> = Omit<Encoding<Value>, 'shape'>;
+
+function createObjectEncoding<Value extends object>(
+  layout: FieldLayout<Value>,
+  type: string | null,
+): ObjectEncoding<Value> {
+  const fields = fieldsOf(layout);
   return {
     write(writer, value) {
-      for (const { name, write } of fields) write(writer, (value as { readonly [name: string]: unknown })[name]);
+      for (const { name, encoding } of fields) encoding.write(writer, value[name as keyof Value]);
     },
     read(reader) {
       const value: { [name: string]: unknown } = {};
       if (type !== null) value.type = type;
-      for (const { name, read } of fields) value[name] = read(reader);
+      for (const { name, encoding } of fields) value[name] = encoding.read(reader);
       return value as Value;
     },
-    shape: { fields: Object.fromEntries(encodings.map(([name, { shape }]) => [name, shape])) },
   };
 }
 
@@ -68,7 +76,7 @@ export type LayoutTable<Value extends WithType> = {
   readonly [Type in Value['type']]: { readonly [code: number]: FieldLayout<Extract<Value, { readonly type: Type }>> };
 };
 
-type LayoutWithCode<Value extends WithType> = Encoding<Value> & {
+type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
   /** The field that this layout adds to the type's previous layout; null in the type's first layout. */
@@ -84,12 +92,11 @@ export function createCodec<Value extends WithType>(table: LayoutTable<Value>): 
   const byCode: LayoutWithCode<Value>[] = [];
   const byType = new Map<string, LayoutWithCode<Value>[]>();
   for (const [type, layouts] of layoutEntries(table)) {
-    const ofType = Object.entries(layouts).map(([code, layout], index) => ({
-      ...createEncoding(layout, type),
-      type,
-      code: Number(code),
-      newFieldName: index === 0 ? null : (Object.keys(layout).at(-1) ?? null),
-    }));
+    const ofType = Object.entries(layouts).map(([code, layout], index) => {
+      const { write, read } = createObjectEncoding(layout, type);
+      const newFieldName = index === 0 ? null : (Object.keys(layout).at(-1) ?? null);
+      return { write, read, type, code: Number(code), newFieldName };
+    });
     byType.set(type, ofType);
     for (const layout of ofType) byCode[layout.code] = layout;
   }

@@ -1,20 +1,21 @@
 /** A client of hosted programs has one request pending at a time. Further requests wait for their turn. */
 import { expect, test } from 'vitest';
 import { HostedClient } from '../../src/hosted/clients.js';
+import type { HostedEnvelope } from '../../src/hosted/network.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 
 function createClient() {
   const program = { node: nodeId(0), name: 'n0', incarnation: 1, sequence: 0 };
   const participant = { node: nodeId(1), name: 'c1', incarnation: 1, sequence: 0 };
-  const sent = [];
+  const sent: HostedEnvelope[] = [];
   const client = new HostedClient(participant, program, {
     traceReporter: { reportStep: () => 0 },
     send: (envelope) => sent.push(envelope),
     onTimeout: () => {},
     messageCountOf: () => 0,
   });
-  const answerLast = (type) => {
-    const last = sent.at(-1);
+  const answerLast = (type: string) => {
+    const last = sent.at(-1) as HostedEnvelope;
     const body = { type, in_reply_to: last.body.msg_id };
     client.handleMessage({ ...last, from: program, to: participant, body, text: JSON.stringify(body) });
   };

@@ -64,6 +64,7 @@ test('a name that was never renamed stays unchanged, and so does a value that lo
 
 test('the message type in the "on" field of a planned crash is translated, too', () => {
   const crash = { point: 'before-send', on: 'slot-promise', nth: 1 };
-  expect(withReleasedMessageTypes({ crash })).toEqual({ crash: { ...crash, on: 'p1b' } });
-  expect(withCurrentMessageTypes(withReleasedMessageTypes({ crash }))).toEqual({ crash });
+  const frame = { type: 'plan-crash', crash };
+  expect(withReleasedMessageTypes(frame)).toEqual({ ...frame, crash: { ...crash, on: 'p1b' } });
+  expect(withCurrentMessageTypes(withReleasedMessageTypes(frame))).toEqual(frame);
 });
