@@ -224,8 +224,9 @@ async function openHostSocket(
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
-    ? `this host is not in the config file. To move replica ${own} here, first stop it on ${hosts[own]}`
-    : `in the config file, this host (${hosts[fitting]}) is listed as replica ${fitting}. ` +
+    ? 'you are on a host that the config file does not list. ' +
+        `To move replica ${own} here, first stop it on ${hosts[own]}`
+    : `you are on ${hosts[fitting]}, where the config file expects replica ${fitting}. ` +
         `Use --id ${fitting} instead of --id ${own}`;
 }
 

@@ -104,12 +104,13 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
   if (chosenProposal !== null && decidedNodesCount === decisionReceiversCount && hasLiveLearner(view)) {
     return {
       state: 'held',
-      text: `${chosenProposal.value} is decided, and all ${decidedNodesCount} live learners and clients know it`,
+      text: `${chosenProposal.value} is decided, and all ${decidedNodesCount} running learners and clients know it`,
     };
   }
-  const known = `${decidedNodesCount} of ${decisionReceiversCount} live learners and clients know a decision`;
+  const counted = 'counting only the learners and clients that are running';
+  const known = `a decision has reached ${decidedNodesCount} of ${decisionReceiversCount} nodes (${counted})`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
-  return { state: 'failed', text: `${known} after ${secondsText(withinMs)}` };
+  return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
 
 function undecidedExpectationState(

@@ -157,10 +157,10 @@ test.skipIf(bridge === null || !isLong)(
     };
     expect(await refused(0, 3)).toBe(
       'paxos-tui: replica 0 is already running on one; ' +
-        'this host is not in the config file. To move replica 0 here, first stop it on one\n',
+        'you are on a host that the config file does not list. To move replica 0 here, first stop it on one\n',
     );
     expect(await refused(0, 1)).toMatch(
-      / it is in use; in the config file, this host \(two\) is listed as replica 1\. Use --id 1 instead of --id 0\n$/,
+      / it is in use; you are on two, where the config file expects replica 1\. Use --id 1 instead of --id 0\n$/,
     );
 
     // While replica 0 is down, another host starts with its id. Then the original replica restarts.

@@ -78,15 +78,11 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
     ['kv.mjs', '-w lin-kv -- cached', /linearizability: c\d read \d+ from key \d+ after c\d/],
-    [
-      'logs.mjs',
-      '-w kafka --node-count 2 -- split',
-      /unique-offsets: two messages got the same position \(offset \d+\) in the log named \d/,
-    ],
+    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two messages share position \d/],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- drops',
-      /nothing-skipped: message \d+ is lost\. .* \(offset\) \d+ in the log named \d/,
+      /nothing-skipped: log "\d+" has lost a message\. .* the value \d+ at position \d/,
     ],
     ['transactions.mjs', '-w txn-list-append --node-count 2 -- split', /read-uncommitted: T1 read \d+ at position \d+/],
     [
@@ -117,11 +113,11 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .* after c\d/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
-    ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned the log named \d out of order/],
+    ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned log "\d" in the wrong order/],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that clients have reported reading the log named \d up to position \d+/,
+      /committed-offsets: n\d says that log "\d" is marked as read up to position \d+/,
     ],
     [
       'transactions.mjs',

@@ -64,7 +64,7 @@ test.concurrent.each(bugs)(
 test('the saved schedule breaks a log that reorders its messages, but not a correct log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
   const wrong = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) the log named \d /);
+  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) log "\d" /);
   expect(wrong.code).toBe(1);
   expect((await hunt('../../hosted/fixtures/logs.mjs', ...words)).code).toBe(0);
 });
@@ -130,7 +130,7 @@ describe.runIf(isLong)('a long search', () => {
   test('a bug that needs several requests is found in a log', async () => {
     const words = ['-w', 'kafka', '--faults', 'none', '--seed', '1', '--out', path.join(folder, 'log.txt')];
     const { code, stdout } = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) the log named \d /);
+    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) log "\d" /);
     expect(code).toBe(1);
   });
 

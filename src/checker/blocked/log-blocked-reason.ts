@@ -258,15 +258,15 @@ export class LogBlockedReason {
   #quorumSentence(view: ClusterView, { members, quorums }: MemberConfiguration): string | null {
     const silent = members.map((member) => this.#statusOf(view, member)).filter(({ why }) => why !== null);
     const able = members.length - silent.length;
-    const [phase, needed] = able < quorums.phase2 ? ['accept', quorums.phase2] : ['promise', quorums.phase1];
+    const [answer, needed] = able < quorums.phase2 ? ['vote', quorums.phase2] : ['promise', quorums.phase1];
     if (able >= needed) return null;
     if (silent.some(({ why }) => why === notReportingText)) {
       const heard = `${able} of ${formatQuantity(members.length, 'member')} ${able === 1 ? 'is' : 'are'} reporting`;
       return `${silentNodesText(silent)}: ${heard}, but ${obstacleWords.noQuorum} ${needed}`;
     }
     const share = `${able} of ${formatQuantity(members.length, 'member')}`;
-    const left = `${share} to ${phase}, but ${obstacleWords.noQuorum} ${needed}`;
-    return `${silentNodesText(silent)}, which leaves ${left}${neededNodesText(silent, needed - able)}`;
+    const left = `${share}, but ${obstacleWords.noQuorum} ${formatQuantity(needed, answer)}`;
+    return `${silentNodesText(silent)}. That leaves ${left}${neededNodesText(silent, needed - able)}`;
   }
 
   #statusOf(view: ClusterView, { node, disk }: { readonly node: NodeId; readonly disk: string | null }) {

@@ -141,9 +141,9 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
-    const rule = 'A later configuration must keep every acceptor, with the disk that holds its votes';
-    const how = `configuration ${newer} drops ${this.#names(left)} or names a different disk`;
-    charge(`it conflicts with configuration ${other.number}. ${rule}, but ${how}`);
+    const rule = `Acceptors must never be removed, but configuration ${newer} removes ${this.#names(left)}`;
+    const disks = "Replacing an acceptor's disk also counts as a removal";
+    charge(`it conflicts with configuration ${other.number}. ${rule}. ${disks}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -157,10 +157,12 @@ export class ConfigurationChecker {
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `its quorums need ${quorumAnswersText(quorums)}`;
-      return `${sizes}. To be sure to overlap, quorums must have more than half of the ${this.#acceptorsMax} acceptors`;
+      const sizes = `its quorums are too small (${quorumAnswersText(quorums)})`;
+      const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
+      return `${sizes}. ${rule}, or else two quorums might not overlap`;
     }
-    if (from !== 0) return `it applies only from slot ${from} on. In a broadcast, it must apply from the start`;
+    if (from !== 0)
+      return `it leaves out the slots before slot ${from}. In a broadcast, every configuration must cover all slots`;
     return null;
   }
 

@@ -90,11 +90,12 @@ export class SubmittedValues {
     const submission = this.#sessions.get(session)?.get(sequence);
     const told = evidence(origin, `${quoteBytes(value)} is decided in slot ${slot}`);
     if (submission === undefined) {
-      if (this.isSubmitterUnknown(value, `in slot ${slot}`)) return;
-      const text = `slot ${slot} contains ${quoteBytes(value)}, which no client submitted`;
+      const found = `slot ${slot} contains ${quoteBytes(value)}`;
+      if (this.isSubmitterUnknown(found)) return;
+      const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value claims to be request ${sequence} of the client with session id ${session}, but nobody had sent it`,
+        `the value is labelled as request ${sequence} of client session ${session}, but no client sent that request`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;
@@ -117,11 +118,12 @@ export class SubmittedValues {
 
   /**
    * Whether the value might have been submitted although no record shows it. This is possible once any client has been
-   * killed. In that case, this function also records why the verdict is 'unknown'.
+   * killed. In that case, this function also records why the verdict is 'unknown'. `found` says where the value
+   * appeared, such as 'slot 7 contains "42"'.
    */
-  isSubmitterUnknown(value: string, where: string): boolean {
+  isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;
-    const reason = `the recording does not show whether any client submitted ${quoteBytes(value)} ${where}`;
+    const reason = `${found}, but the recording does not show whether any client submitted this value`;
     if (this.unknownReasons.size < unknownReasonsMax) this.unknownReasons.add(reason);
     return true;
   }

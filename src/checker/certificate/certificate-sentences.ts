@@ -101,13 +101,12 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
   const { votes, quorum, proposal, acceptors } = certificate;
-  const chosen =
-    `${certificateNames.ballotText(proposal.ballot)} = ` + `${certificateNames.value(certificate.proposal.value)}`;
+  const chosen = `${certificateNames.value(proposal.value)} in ballot ${certificateNames.ballotText(proposal.ballot)}`;
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The vote itself was not recorded, but ${who} had it on disk by then`;
+      const proof = `The recording does not show that moment, but ${who} found the vote on its disk when it restarted`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -250,7 +249,7 @@ function learnedDecisionSentences(
 ): readonly string[] {
   if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
   const how = {
-    counted: votes.length < quorum.phase2 ? 'counted too few votes as a quorum' : 'counted a quorum',
+    counted: votes.length < quorum.phase2 ? 'decided without a quorum of votes' : 'counted a quorum',
     told: 'told',
     recovered: 'found it on disk',
   } as const;

@@ -358,10 +358,10 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   // Checks 2 and 3 have listed the missing values and those that were never proposed, so this check does not list them
   // again.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'values are missing or were never proposed (see above)';
+  const others = 'the checks above found values that are missing or were never proposed';
   const bad =
-    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    `too often or not often enough${hasOthers ? `. In addition, other ${others}` : ''}`;
+    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned ` +
+    `exactly as often as proposed${hasOthers ? `. Also, ${others}` : ''}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }

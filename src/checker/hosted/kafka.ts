@@ -70,10 +70,10 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'acknowledged message')}`;
     const times = formatQuantity(this.#rewindCount, 'time');
-    const rewound = `the clients' saved reading position (the committed offset) moved back ${times}`;
+    const rewound = `Their saved reading position moved back ${times}. This position is called the committed offset`;
     this.violations.limits = [
       ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
-      ...(this.#rewindCount === 0 ? [] : [`${rewound}, so clients may read some messages twice`]),
+      ...(this.#rewindCount === 0 ? [] : [`clients may read some messages twice. ${rewound}`]),
     ];
   }
 
@@ -100,9 +100,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first had message ${before} there, and later message ${now}`
-        : `${one} has message ${before} there, but ${other} has message ${now}`;
-    const text = `two messages got the same position (offset ${seen.offset}) in the log named ${key}: ${who}`;
+        ? `${one} first had the value ${before} there, and later the value ${now}`
+        : `${one} has the value ${before} there, but ${other} has the value ${now}`;
+    const text = `in log "${key}", two messages share position ${seen.offset}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -114,11 +114,12 @@ export class KafkaChecker implements WorkloadChecker {
       const offsets = [from - 1, ...(messages ?? []).map(([offset]) => offset)];
       const wrong = offsets.findIndex((offset, place) => place > 0 && offset <= (offsets[place - 1] ?? -1));
       if (wrong > 0) {
+        const who = this.#label(poll.node);
         const what =
           wrong === 1
-            ? `was asked to read the log named ${key} starting at position (offset) ${from}, but returned`
-            : `returned the log named ${key} out of order: position (offset) ${offsets[wrong - 1]} came before`;
-        const text = `${this.#label(poll.node)} ${what} position ${offsets[wrong]}`;
+            ? `${who} was asked for log "${key}" from position ${from} on, but it returned a message from`
+            : `${who} returned log "${key}" in the wrong order: position ${offsets[wrong - 1]} came before`;
+        const text = `${what} position ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);
         continue;
       }
@@ -160,8 +161,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const known = `no client had reported ${highestCommit < 0 ? 'any position' : `more than ${highestCommit}`}`;
-        this.#report('committed-offsets', `${what}, but ${known}`, key, operation, operation);
+        const known = `no client had marked anything${highestCommit < 0 ? '' : ` past position ${highestCommit}`}`;
+        this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
       committed.set(operation.client, offset);
@@ -171,14 +172,15 @@ export class KafkaChecker implements WorkloadChecker {
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
-      `message ${shortenedText(message)} is lost. It was acknowledged by ${who} at position (offset) ${offset} ` +
-      `in the log named ${key}. When a client read that log, ${where} left it out and went on at position ${before}`;
+      `log "${key}" has lost a message. ${who} confirmed storing the value ${shortenedText(message)} ` +
+      `at position ${offset}. But when a client read the log, ${where} skipped ahead to position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `message ${shortenedText(message)} from position (offset) ${offset} in the log named ${key}`;
-    const text = `${this.#label(operation.node)} returned ${what}, but no client had sent that message in this run`;
+    const what = `log "${key}" has the value ${shortenedText(message)} at position ${offset}`;
+    const unsent = 'in this run, no client had sent that value to this log';
+    const text = `${this.#label(operation.node)} says that ${what}. But ${unsent}`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
 
@@ -224,7 +226,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `clients have reported reading the log named ${key} up to position ${offset} (the committed offset)`;
+  `log "${key}" is marked as read up to position ${offset}`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

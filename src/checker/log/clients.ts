@@ -352,7 +352,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command claims to be ${request}, but nobody had sent it`);
+    const first = evidence(executed.origin, `the command is labelled as ${request}, but no client sent that request`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 

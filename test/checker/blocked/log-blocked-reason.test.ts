@@ -42,7 +42,7 @@ describe('why a log makes no progress', () => {
     [
       'too few members are available',
       (script) => void script.exits(r1).process(r2, { type: 'paused' }),
-      'slot 1: r1 is down, r2 is paused, which leaves 1 of 3 members to accept, but a quorum needs 2',
+      'slot 1: r1 is down, r2 is paused. That leaves 1 of 3 members, but a quorum needs 2 votes',
     ],
     [
       'members that do not report are not described as down',
@@ -160,9 +160,9 @@ describe('why a log makes no progress', () => {
       expect(obstaclesIn(script.records).reasonText()).toBeNull();
       script.exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 5: r1 is unable to vote (disk lost), r2 is down, which leaves ' +
-          '1 of 3 members to accept, but a quorum ' +
-          'needs 2, so r2 must come back',
+        'slot 5: r1 is unable to vote (disk lost), r2 is down. That leaves ' +
+          '1 of 3 members, but a quorum ' +
+          'needs 2 votes, so r2 must come back',
       );
     });
 
@@ -171,7 +171,7 @@ describe('why a log makes no progress', () => {
       seated(script, 5, [[r0, diskOf(r0)]]);
       script.exits(r1).exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are down, which leaves 1 of 3 members to accept, but a quorum needs 2',
+        'slot 1: r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes',
       );
     });
 
@@ -183,9 +183,9 @@ describe('why a log makes no progress', () => {
         [r2, other],
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are unable to vote (disk lost), which leaves ' +
-          '1 of 3 members to accept, but a quorum ' +
-          'needs 2. Too many disks are lost, so this log cannot continue: start a new one',
+        'slot 1: r1 and r2 are unable to vote (disk lost). That leaves ' +
+          '1 of 3 members, but a quorum ' +
+          'needs 2 votes. Too many disks are lost, so this log cannot continue: start a new one',
       );
     });
   });

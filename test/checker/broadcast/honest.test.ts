@@ -104,7 +104,7 @@ describe('the checker cannot verify', () => {
     script.decides(2, x);
     expect(judged(script, 'steps')).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording does not show whether any client submitted "x" in slot 2'],
+      unknown: ['slot 2 contains "x", but the recording does not show whether any client submitted this value'],
       found: [],
     });
   });

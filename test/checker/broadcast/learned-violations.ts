@@ -24,7 +24,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a value was decided twice, and a learner prints it twice',
     levels: steps,
-    text: 'l1 printed 3 lines, but the slots below 3 contain 2 lines',
+    text: 'l1 should have printed 2 lines by the time it reached slot 3, but it printed 3',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
@@ -83,7 +83,9 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a learner skips a value of a slot',
     levels: steps,
-    text: 'l2 printed 2 lines, but the slots below 3 contain 3 lines. It skipped "x" in slot 2',
+    text:
+      'l2 should have printed 3 lines by the time it reached slot 3, but it printed 2. ' +
+      'It skipped "x", which was decided in slot 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);

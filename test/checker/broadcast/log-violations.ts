@@ -119,8 +119,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0. A later configuration must keep every ' +
-      'acceptor, with the disk that holds its votes, but configuration 1 drops a3 or names a different disk',
+      'configuration 1 is invalid: it conflicts with configuration 0. Acceptors must never be removed, ' +
+      "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -128,8 +128,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0. A later configuration must keep every ' +
-      'acceptor, with the disk that holds its votes, but configuration 1 drops a3 or names a different disk',
+      'configuration 1 is invalid: it conflicts with configuration 0. Acceptors must never be removed, ' +
+      "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -140,8 +140,8 @@ export const logViolations: readonly Case[] = [
     rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
     text:
-      'its quorums need 1 promise and 1 vote. ' +
-      'To be sure to overlap, quorums must have more than half of the 3 acceptors',
+      'its quorums are too small (1 promise and 1 vote). ' +
+      'Each quorum must contain more than half of the 3 acceptors, or else two quorums might not overlap',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {

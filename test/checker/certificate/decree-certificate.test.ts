@@ -85,8 +85,8 @@ describe('the certificate of an uncontested value', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
         'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
-        'a2 accepted 1.p0 = x at 0.007 s; it had promised 1.p0 and nothing higher.',
-        'a3 accepted 1.p0 = x at 0.008 s; it had promised 1.p0 and nothing higher.',
+        'a2 accepted x in ballot 1.p0 at 0.007 s; it had promised 1.p0 and nothing higher.',
+        'a3 accepted x in ballot 1.p0 at 0.008 s; it had promised 1.p0 and nothing higher.',
         'a4 did not accept it.',
         'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3, which ' +
           'reported no value, so it could propose any value.',
@@ -127,7 +127,7 @@ describe('the certificate of an adopted value', () => {
           /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x\. The promises came from a3 and a4\.$/,
         ),
         expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it could propose any value\.$/),
-        expect.stringMatching(/^a4 accepted 2\.p1 = x .*; it had promised 2\.p1 and nothing higher\.$/),
+        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; it had promised 2\.p1 and nothing higher\.$/),
       ]),
     );
   });
@@ -180,7 +180,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(both).toHaveLength(2);
     expect(both[0]?.[0]).toMatch(/^y was chosen .* ballot 2\.p1/);
     expect(both[1]).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x .* promised 2\.p1, so it BROKE its promise\.$/),
+      expect.stringMatching(/^a3 accepted x in ballot 1\.p0 .* promised 2\.p1, so it BROKE its promise\.$/),
     );
   });
 
@@ -225,7 +225,9 @@ describe('certificates of broken or incomplete runs', () => {
     const sentences = sentencesOf(script)[0];
     expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
-      expect.stringMatching(/^a3 accepted 1\.p0 = x at some time before .* a3 had it on disk by then\.$/),
+      expect.stringMatching(
+        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found the vote on its disk when it restarted\.$/,
+      ),
     );
   });
 

@@ -63,8 +63,8 @@ test('counts how often clients found a lower committed offset than before', () =
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
   expect(judge.verdict().limits).toEqual([
-    "the clients' saved reading position (the committed offset) moved back 1 time, " +
-      'so clients may read some messages twice',
+    'clients may read some messages twice. Their saved reading position moved back 1 time. ' +
+      'This position is called the committed offset',
   ]);
 });
 
@@ -72,8 +72,8 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: two messages got the same position (offset 5) in the log named k: ' +
-        'n1 has message 1 there, but n2 has message 2',
+      'unique-offsets: in log "k", two messages share position 5: ' +
+        'n1 has the value 1 there, but n2 has the value 2',
     ],
     [
       [
@@ -85,13 +85,13 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: message 3 is lost. It was acknowledged by n1 at position (offset) 6 in the log named k. ' +
-        'When a client read that log, n2 left it out and went on at position 7',
+      'nothing-skipped: log "k" has lost a message. n1 confirmed storing the value 3 at position 6. ' +
+        'But when a client read the log, n2 skipped ahead to position 7',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: message 3 is lost. It was acknowledged by n1 at position (offset) 6 in the log named k. ' +
-        'When a client read that log, n2 left it out and went on at position 7',
+      'nothing-skipped: log "k" has lost a message. n1 confirmed storing the value 3 at position 6. ' +
+        'But when a client read the log, n2 skipped ahead to position 7',
     ],
     [
       [
@@ -102,26 +102,26 @@ describe('wrong answers', () => {
           [5, 1],
         ]),
       ],
-      'growing-offsets: n1 returned the log named k out of order: position (offset) 7 came before position 5',
+      'growing-offsets: n1 returned log "k" in the wrong order: position 7 came before position 5',
     ],
     [
       [send(1, 5), poll(6, [[5, 1]])],
-      'growing-offsets: n2 was asked to read the log named k starting at position (offset) 6, but returned position 5',
+      'growing-offsets: n2 was asked for log "k" from position 6 on, but it returned a message from position 5',
     ],
     [
       [poll(0, [[5, 1]])],
-      'nothing-invented: n1 returned message 1 from position (offset) 5 in the log named k, ' +
-        'but no client had sent that message in this run',
+      'nothing-invented: n1 says that log "k" has the value 1 at position 5. ' +
+        'But in this run, no client had sent that value to this log',
     ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that clients have reported reading the log named k up to position 6 ' +
-        '(the committed offset), but no client had reported more than 4',
+      'committed-offsets: n1 says that log "k" is marked as read up to position 6. ' +
+        'But no client had marked anything past position 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that clients have reported reading the log named k up to position 1 ' +
-        '(the committed offset), but no client had reported any position',
+      'committed-offsets: n1 says that log "k" is marked as read up to position 1. ' +
+        'But no client had marked anything',
     ],
     [
       [
