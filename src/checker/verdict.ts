@@ -93,16 +93,18 @@ export function sortAgreementFirst(verdict: Verdict): Verdict {
 // For each checked property, a sentence that states it. The output lists the properties in this order.
 
 const decreePropertySentences = {
-  agreement: 'no two nodes decided different values in one decree',
+  agreement: 'no two nodes decided different values in the same instance of Paxos (decree)',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered its promise, even after a restart',
   'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
   'one-value-per-ballot': 'no ballot carried two values',
-  'safe-at': 'each proposal had a quorum of promises, and took the value of the highest-ballot vote in them, if any',
+  'safe-at':
+    'each proposer waited for a quorum of promises; ' +
+    'if acceptors reported earlier votes, it proposed the value with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'everybody learned the decision once faults had stopped for long enough',
+  progress: 'everybody learned the decision when the cluster ran long enough without faults',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -164,10 +166,14 @@ const hostedPropertySentences = {
   'nothing-skipped': 'when a client read (polled) a log, no acknowledged message was skipped',
   'growing-offsets':
     'when a client read (polled) a log, the messages came in order, and none was from before the requested position',
-  'committed-offsets': 'clients report how far they have read a log (the committed offset); no node claimed more',
-  'read-uncommitted': 'the writes of different transactions took effect in the same order on all keys',
+  'committed-offsets':
+    'clients tell the nodes how far they have read a log (the committed offset); ' +
+    'no node later overstated that position',
+  'read-uncommitted':
+    'reading uncommitted data is allowed, but writes kept one order: ' +
+    'if transaction A came before B on one key, A came before B on every key',
   'read-committed':
-    'no transaction saw a value that was rolled back, was only intermediate, or came from a later transaction',
+    'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable':

@@ -158,8 +158,8 @@ function createProgram(version: string): Command {
     .argument('[preset]', "a preset's name, or a file: preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf")
     .option(
       '--headless',
-      'no dashboard: print the log and a verdict; exit as soon as it is clear whether the run has the outcome that ' +
-        'its preset expects, such as a decision',
+      'no dashboard: print the log and a verdict. Each preset expects an outcome, such as a decision. ' +
+        'The run stops as soon as that outcome is reached or missed',
     )
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)

@@ -172,7 +172,9 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: 'p1 proposes 2.p1 = y, but the promises it received are too few or force a different value',
+      text:
+        'p1 proposes 2.p1 = y, but is not allowed to. ' +
+        'Either it has too few promises, or the promises require another value',
       evidence: [
         { text: 'it had received promises from a3 (which had accepted 1.p0 = x) and a4 (which had accepted nothing)' },
         {},

@@ -102,7 +102,8 @@ describe('a preset with a quirk', () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
     expect(stdout).toContain(
-      'safe-at: p0 proposes 1.p0 = x, but the promises it received are too few or force a different value',
+      'safe-at: p0 proposes 1.p0 = x, but is not allowed to. ' +
+        'Either it has too few promises, or the promises require another value',
     );
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);

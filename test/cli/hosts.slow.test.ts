@@ -100,9 +100,11 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[1].waitFor(/slot \d+: put a 3/);
 
     expect(await asked(0, 'get a\\n', otherKey, '5')).toMatch(
-      /was refused: other key; start all replicas and clients with the same --key/,
+      /was refused: its sender does not use the same key; start all replicas and clients with the same --key/,
     );
-    await replicas[2]?.waitFor(/was refused: other key; start all replicas and clients with the same --key/);
+    await replicas[2]?.waitFor(
+      /was refused: its sender does not use the same key; start all replicas and clients with the same --key/,
+    );
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
     await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);
     expect(stranger.stdout()).not.toContain('is now connected to the dashboard');

@@ -52,7 +52,8 @@ describe('membership and leadership', () => {
 
   test('a replica with the log of another run is reported, with advice', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 has the log of another run of this cluster: to let it join, stop replica 3 and empty its folder',
+      'replica 3 cannot join, because its data comes from a different run of this cluster. ' +
+        'Stop replica 3, empty its data folder and start it again',
     ]);
   });
 
@@ -109,7 +110,8 @@ describe('membership and leadership', () => {
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
-        'To replace its old membership with a new one, type "members add 0 remove 0" in a client',
+        'The cluster must add replica 0 with the new disk as a new member, and remove replica 0 with the old disk. ' +
+        'To do both, type "members add 0 remove 0" in a client',
     );
   });
 

@@ -59,7 +59,11 @@ describe('a replica that cannot start is refused in one sentence', () => {
     // A replica with another --app can start if its storage is empty. The others then refuse it and print why.
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
-      /^a datagram from \S+ was refused: other cluster; start all replicas and clients with the same config file, --f and --app$/m,
+      new RegExp(
+        '^a datagram from \\S+ was refused: its sender belongs to another cluster; ' +
+          'start all replicas and clients with the same config file, --f and --app$',
+        'm',
+      ),
     );
   });
 });

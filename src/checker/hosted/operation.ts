@@ -104,10 +104,10 @@ const expectedAnswerFields: {
     list_committed_offsets: ['offsets', 'an offset for each key'],
   },
   'txn-list-append': {
-    txn: ['txn', 'the requested operations, with the list that was found added to every read operation'],
+    txn: ['txn', 'the operations of the request, with a list as the result of each read, such as [["r",1,[5,6]]]'],
   },
   'txn-rw-register': {
-    txn: ['txn', 'the requested operations, with the value that was found added to every read operation'],
+    txn: ['txn', 'the operations of the request, with the result of each read filled in, such as [["r",1,5]]'],
   },
   consensus: { propose: ['value', 'anything'] },
 };
@@ -130,9 +130,9 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the requested operations, with the value that was found added to every read operation': (value, { txn }) =>
+  'the operations of the request, with the result of each read filled in, such as [["r",1,5]]': (value, { txn }) =>
     matchesTransaction(value, txn, () => true),
-  'the requested operations, with the list that was found added to every read operation': (value, { txn }) =>
+  'the operations of the request, with a list as the result of each read, such as [["r",1,[5,6]]]': (value, { txn }) =>
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
@@ -163,5 +163,5 @@ export function malformedAnswerText(
   if (name === null || matchesForm[form](answer[name], request)) return null;
   const content = form === 'anything' ? 'a value' : form;
   if (answer[name] === undefined) return `the field "${name}" is missing; it must contain ${content}`;
-  return `the field "${name}" must contain ${content}, but it contains ${shortenedText(canonicalJson(answer[name]))}`;
+  return `the field "${name}" contains ${shortenedText(canonicalJson(answer[name]))}, but it must contain ${content}`;
 }

@@ -126,9 +126,9 @@ type NodeLabel = (node: NodeId) => string;
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
-  if (culprit === undefined) return `the results for key ${key} are impossible if operations run one at a time`;
-  const { client, callIndex } = culprit.operation;
-  const what = `${label(client)} ${describeResult(culprit)} key ${key}`;
+  if (culprit === undefined) return `no possible order of the operations on key ${key} explains their results`;
+  const { callIndex } = culprit.operation;
+  const what = describeResult(culprit, key, label);
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
   if (rival !== undefined) {
     const [one, other] = [rival, culprit].map(
@@ -150,12 +150,13 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    const noWrite = 'and no write explains the change';
-    return `${what}. But ${cas} had already found that the value was not ${shortenedText(seen)}, ${noWrite}`;
+    const noWrite = 'but no write in between explains that value';
+    return `${cas} reported that key ${key} did not hold ${shortenedText(seen)}. Later ${what}, ${noWrite}`;
   }
+  const noOrder = 'no possible order of the operations explains them all';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null
-    ? `${what}. This result is impossible if operations run one at a time`
+    ? `${what}. This contradicts the other results for that key: ${noOrder}`
     : `${what}, but nobody had written that value in this run`;
 }
 
@@ -186,12 +187,17 @@ const describeAttempt = ({ operation: { request }, writtenValue }: Access): stri
     ? `changes ${shortenedText(canonicalJson(request.from))} to ${valueText(writtenValue)}`
     : `writes ${valueText(writtenValue)}`;
 
-function describeResult({ observedValue, failedCasExpected, writtenValue }: Access): string {
+function describeResult(access: Access, key: string, label: NodeLabel): string {
+  const { operation, observedValue, failedCasExpected, writtenValue } = access;
+  const who = label(operation.client);
   if (failedCasExpected !== null)
-    return `tried a compare-and-set and did not find the expected value ${valueText(failedCasExpected)} at`;
-  if (observedValue === null) return `wrote ${valueText(writtenValue)} to`;
-  if (writtenValue !== null) return `changed ${valueText(observedValue)} to ${valueText(writtenValue)} at`;
-  return observedValue === noValue ? 'found no value at' : `read ${valueText(observedValue)} from`;
+    return `${who}'s compare-and-set reported that key ${key} did not hold ${valueText(failedCasExpected)}`;
+  if (observedValue === null) return `${who} wrote ${valueText(writtenValue)} to key ${key}`;
+  if (writtenValue !== null)
+    return `${who} changed ${valueText(observedValue)} to ${valueText(writtenValue)} at key ${key}`;
+  return observedValue === noValue
+    ? `${who} found no value at key ${key}`
+    : `${who} read ${valueText(observedValue)} from key ${key}`;
 }
 
 function describePastAccess(access: Access, label: NodeLabel): string {

@@ -186,8 +186,9 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is unknown`;
-    const why = 'Only a read just before a write shows which value it replaced, and these writes had no such read';
+    const what = `${unordered} of ${formatQuantity(all, 'write')} could not be put in order`;
+    const why =
+      'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
   }
 
@@ -539,7 +540,8 @@ export class TransactionChecker implements WorkloadChecker {
       const [one, other] = [name(from), name(to)];
       if (kind === read) return `${one} ${verb} ${where} before ${other} read it`;
       if (kind === overwrite) return `${one} read ${where} before ${other} ${verb} it`;
-      if (kind === staleRead) return `${one} read an older value of ${where} than the one that ${other} wrote`;
+      if (kind === staleRead)
+        return `${one} missed ${other}'s newer value of ${where}, so ${one} must come before ${other}`;
       return `${one} ${verb} ${where} before ${other} did`;
     });
     if (isBackInTime)

@@ -216,7 +216,9 @@ export class AppliedSlots {
       const below = this.slots.historyHashBelow(slot);
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
-      const text = `${who} reports a checksum for its log up to slot ${slot} that does not match the values in it`;
+      const text =
+        `${who} reports a wrong checksum for its log up to slot ${slot}. ` +
+        'The values in those slots give a different checksum';
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -257,7 +259,9 @@ export class AppliedSlots {
     origin: EvidenceRecord,
   ): void {
     const label = this.violations.label(node);
-    const text = `the log of ${label} up to slot ${slot} differs from an earlier report of the same slots`;
+    const text =
+      `two logs differ, but should be equal up to slot ${slot}. ` +
+      `One is the log of ${label}, and the other is a log that some node reported earlier`;
     const who =
       expectedOrigin === null || expectedOrigin.node === null
         ? 'other nodes'

@@ -281,10 +281,10 @@ export class ClientChecker {
     }
     const what = `"${answer.result}" for "${asked.operation}"`;
     const label = this.violations.label(asked.client);
-    const applied = `the replica had applied everything before slot ${first.slot}`;
+    const applied = `the replica had applied all slots below ${first.slot}`;
     const text =
-      `${label} got ${what}. The replica had applied everything before slot ${first.slot}, ` +
-      `and those commands give the result "${results[0]}"`;
+      `${label} got ${what}. The replica answered after applying all slots below ${first.slot}. ` +
+      `At that point, the correct result was "${results[0]}"`;
     const before = evidence(first.origin, `when it answered the read, ${applied}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
@@ -510,11 +510,12 @@ export class ReadsOfKilledReplicas {
     if (wasReadable === null || !isTold) return 'unknown';
     const label = this.violations.label(client);
     const text =
-      `${label} got "${answer.result}" for "${operation}", ` +
-      'but that was never the correct result after the read began';
+      `${label} got "${answer.result}" for "${operation}". ` +
+      `This result was wrong when ${label} sent the request, and it stayed wrong`;
     const first = evidence(
       origin,
-      `${label} invoked "${operation}"; the slots below ${from} had taken effect by then, so the read must see them`,
+      `${label} sent the request "${operation}". ` +
+        `The commands in the slots below ${from} had already taken effect, so the answer must reflect them`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

@@ -142,8 +142,8 @@ export class KeyHistories {
 
   #charge(key: string, event: HistoryEvent, origin: EvidenceRecord): void {
     const result = event.type === 'answer' ? shortenedText(event.result) : '';
-    const text = `the answer "${result}" is impossible if the operations on key "${key}" run one at a time`;
-    const first = evidence(origin, `all earlier answers for key "${key}" were still possible`);
+    const text = `no possible order of the operations on key "${key}" explains the answer "${result}"`;
+    const first = evidence(origin, `before this moment, the answers for key "${key}" did not contradict each other`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',

@@ -272,11 +272,13 @@ export class LogProperties {
 
   #reportVoteOfNonMember(acceptor: Acceptor, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const text = `${label} accepts ${words}, but it is not a member: it never joined with the disk that it has now`;
+    const text =
+      `${label} accepts ${words}, but it is not a member. ` +
+      'Either it never joined the cluster, or it had a different disk when it joined';
     const first = evidence(
       origin,
-      `no list of members has ${label} with its current disk (id ${acceptor.disk}). ` +
-        'A node counts as a member only with the disk that is listed for it',
+      'a node may vote only if the cluster has registered its disk. ' +
+        `The current disk of ${label} (id ${acceptor.disk}) was never registered`,
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }

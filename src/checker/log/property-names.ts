@@ -51,7 +51,9 @@ const properties = {
     sentence: 'each slot was decided by a quorum of the nodes that were members for that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'no quorum included an acceptor that had lost its disk or was left over from an earlier run',
+    broadcastSentence:
+      'only members counted towards a quorum; ' +
+      'an acceptor is not a member if it lost its disk or belongs to an earlier run of the cluster',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered its promise, even after a restart',
@@ -75,7 +77,9 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'safe-at': {
-    sentence: 'each proposal had a quorum of promises, and took the value of the highest-ballot vote in them, if any',
+    sentence:
+      'each proposer waited for a quorum of promises; ' +
+      'if acceptors reported earlier votes, it proposed the value with the highest ballot',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -124,10 +128,10 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'every client got an answer once faults had stopped for long enough',
+    sentence: 'every client got an answer when the cluster ran long enough without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'every client got an answer once faults had stopped for long enough',
+    broadcastSentence: 'every client got an answer when the cluster ran long enough without faults',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -142,7 +146,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and every value was learned once faults had stopped for long enough',
+    sentence: 'no learner skipped a value, and every value was learned when the cluster ran long enough without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
@@ -177,7 +181,8 @@ export const broadcastPropertySentences = createPropertySentences(
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
   if (paperLabel === null) return '';
-  return ` The paper "Paxos Made Moderately Complex" states this for a log, under the label ${paperLabel}.`;
+  const invariants = `${paperLabel.includes(', ') ? 'invariants' : 'invariant'} ${paperLabel.replace(', ', ' and ')}`;
+  return ` The paper "Paxos Made Moderately Complex" has this rule for a replicated log; look there for ${invariants}.`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

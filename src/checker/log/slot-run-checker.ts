@@ -209,7 +209,7 @@ export class SlotRunChecker {
     if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
     const text =
       `the recording does not show what ${this.violations.label(node)} did before its restart ` +
-      `(the recording begins with start number ${incarnation} of that node)`;
+      `(it had already been started ${incarnation} times when the dashboard first saw it)`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

@@ -211,8 +211,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `${label} claims to have a snapshot of the slots below ${compactedBelow}, but has no such snapshot. ` +
-      `Its promise for ballot ${violations.ballotText(ballot)} leaves out the votes for those slots`;
+      `${label} sent a promise for ballot ${violations.ballotText(ballot)} without its votes for the slots below ` +
+      `${compactedBelow}. That is allowed only if a snapshot covers those slots, but ${label} has no such snapshot`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

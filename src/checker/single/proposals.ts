@@ -254,7 +254,9 @@ export function judgeProposal(
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
   const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
   const who = violations.label(node);
-  const text = `${who} proposes ${what}, but the promises it received are too few or force a different value`;
+  const text =
+    `${who} proposes ${what}, but is not allowed to. ` +
+    'Either it has too few promises, or the promises require another value';
   const heard = formatList(
     [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
   );

@@ -100,8 +100,8 @@ async function openSession(
     return {
       ok: false,
       reason:
-        `another dashboard (process ${pid}) already watches this cluster. ` +
-        `Connecting to that dashboard failed: ${attachment.reason}`,
+        `another dashboard (process ${pid}) already watches this cluster, so your dashboard must get its data ` +
+        `from that one. But the connection failed: ${attachment.reason}`,
     };
   }
   const again = await startStandaloneSession(preset, hand, pid);

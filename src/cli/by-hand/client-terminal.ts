@@ -187,7 +187,7 @@ function createWaitReminder(client: StandaloneClient, tell: (sentence: string) =
     else if (waitedMs >= nextMs) {
       nextMs *= 2;
       const many = requestLog.pendingRequests.size;
-      const since = `no answer to ${formatQuantity(many, 'request')} for ${Math.floor(waitedMs / 1_000)} s`;
+      const since = `${formatQuantity(many, 'request')} still unanswered after ${Math.floor(waitedMs / 1_000)} s`;
       tell(`${since}; retrying until a majority of the replicas is up`);
     }
   }, 250);

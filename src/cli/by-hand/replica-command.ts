@@ -53,7 +53,8 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
     .option(
       '--storage <folder>',
-      'folder for the promises and votes, or "memory" (default: disks/replicaN, next to the --log-dir folder)',
+      'folder where the replica saves its promises and votes (default: disks/replicaN, next to the --log-dir ' +
+        'folder). Use "--storage memory" to keep them only in memory',
     )
     .addOption(new Option('--replica_id <n>').argParser(parseCount).hideHelp())
     .addOption(new Option('--config_path <file>').hideHelp())

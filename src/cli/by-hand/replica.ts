@@ -159,6 +159,11 @@ function createDelayedPrinter() {
   };
 }
 
+/** Explains how a member that has a new disk gets its vote back. */
+const rejoinAdvice = (id: number): string =>
+  `The cluster must add replica ${id} with the new disk as a new member, and remove replica ${id} with the old disk. ` +
+  `To do both, type "members add ${id} remove ${id}" in a client`;
+
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
   const elsewhere = 'choose another folder with --storage';
@@ -167,10 +172,8 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. The replica may have lost promises that it made, so it must not vote again as the same member. ` +
-        `To bring it back with a new disk, run "${move}" and start the replica again. ` +
-        'The cluster treats a replica with a new disk as a new member. ' +
-        `To replace the old member with the new one, type "members add ${id} remove ${id}" in a client`
+        `${message}. The replica may have lost promises that it made, so it must not vote with this disk. ` +
+        `Run "${move}" and start the replica again. It then has a new disk, but cannot vote yet. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':
@@ -178,6 +181,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
     case 'other cluster':
       return `${message}, which was started with a different config file or app; ${elsewhere}`;
     case 'other node':
+      return `${message}, but you are starting replica ${id}; ${elsewhere}`;
     case 'no disk':
       return `${message}; ${elsewhere}`;
     case null:
@@ -249,8 +253,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'ignored':
         if (effect.reason === differentLogReason) {
           return [
-            `replica ${effect.from} has ${differentLogReason}: ` +
-              `to let it join, stop replica ${effect.from} and empty its folder`,
+            `replica ${effect.from} cannot join, because its data comes from a different run of this cluster. ` +
+              `Stop replica ${effect.from}, empty its data folder and start it again`,
           ];
         }
         return effect.from === self ? [plainIgnoredReason(effect.reason)] : [];
@@ -331,12 +335,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   const last = effects.findLast((effect) => effect.type === 'configured');
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
-  const command = isKnown ? `members add ${self} remove ${self}` : `members add ${self}`;
-  const purpose = isKnown ? 'To replace its old membership with a new one' : 'To make it a member';
-  return [
-    'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
-      `${purpose}, type "${command}" in a client`,
-  ];
+  const advice = isKnown ? rejoinAdvice(self) : `To make it a member, type "members add ${self}" in a client`;
+  return [`this replica has a new disk: it learns decisions, but cannot vote yet. ${advice}`];
 }
 
 /**

@@ -116,6 +116,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
   [' are up, but the cluster cannot form', ' are running, but the cluster cannot form'],
   [/the leader delays the command "(members [^"]*)"/, '$1'],
+  // As above, these operations and keys are compared without their quotes.
+  [/" for "(.*)"(\. The replica answered after|\. This result was wrong when)/, '" for $1 $2'],
+  [/(no possible order of the operations on key )"(.*)"( explains the answer)/, '$1$2$3'],
 ];
 
 /** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */

@@ -85,7 +85,9 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'a wiped acceptor votes, although its new disk is not a member',
     levels: both,
-    text: ' for slot 2 in ballot 1.p1, but it is not a member: it never joined with the disk that it has now',
+    text:
+      ' for slot 2 in ballot 1.p1, but it is not a member. ' +
+      'Either it never joined the cluster, or it had a different disk when it joined',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -221,7 +223,7 @@ export const logViolations: readonly Case[] = [
     levels: steps,
     text:
       'p2 proposes "x" for slot 0 in ballot 2.p2, ' +
-      'but the promises it received are too few or force a different value',
+      'but is not allowed to. Either it has too few promises, or the promises require another value',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [

@@ -131,7 +131,7 @@ describe('wrong answers', () => {
         ],
       ],
       "well-formed: n1 sent a malformed answer to c1's poll request: " +
-        'the field "msgs" must contain a list of [offset, message] pairs for each key, but it contains {"k":[5]}',
+        'the field "msgs" contains {"k":[5]}, but it must contain a list of [offset, message] pairs for each key',
     ],
   ])('%j', (exchanges, sentence) => {
     expect(violationsOf(exchanges)).toEqual([sentence]);

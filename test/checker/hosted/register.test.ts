@@ -96,8 +96,8 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3 read 4 from key k. But c3's compare-and-set had already found that the value was not 4, " +
-        'and no write explains the change',
+      "c3's compare-and-set reported that key k did not hold 4. " +
+        'Later c3 read 4 from key k, but no write in between explains that value',
       4,
     ],
     [
@@ -109,8 +109,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a compare-and-set fails although the value matches',
       '1w1@1-2 2x1>3@3-4',
-      'c2 tried a compare-and-set and did not find the expected value 1 at key k ' +
-        "after c1's write of 1 was acknowledged",
+      "c2's compare-and-set reported that key k did not hold 1 after c1's write of 1 was acknowledged",
       2,
     ],
   ])('%s', (_name, text, headline, length) => {

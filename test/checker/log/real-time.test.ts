@@ -57,7 +57,10 @@ const inTurn = (other: NodeId, ms: readonly [number, number]): readonly (readonl
 
 describe('an operation that began after another ended, but is earlier in the log, is a violation', () => {
   test.each(inTurn(ann, [20, 30]))('for one client within one millisecond: %#', (...told) => {
-    expect(judged(told)).toMatchObject({ violations: [expect.stringContaining('took effect first')], doubts: [] });
+    expect(judged(told)).toMatchObject({
+      violations: [expect.stringContaining('took effect in the opposite order')],
+      doubts: [],
+    });
   });
 
   test.each(inTurn(ann, [5, 6]))('for one client whose clock was set back: %#', (...told) => {
@@ -91,7 +94,7 @@ describe('operations of two clients are no violation', () => {
   test.each(inTurn(bob, [21, 30]))('if their clock may have been changed; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
-    expect(doubts[0]).toMatch(/\. This is a false alarm if the system clock, .* was changed during the run$/);
+    expect(doubts[0]).toMatch(/\. This may be a false alarm: .* the system clock, .* changed during the run$/);
   });
 
   test.each(inTurn(bob, [21, 30]))('if they have different clocks; the verdict is unknown: %#', (...told) => {
