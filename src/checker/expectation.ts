@@ -154,7 +154,8 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
  */
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
-  return count === 0 ? null : `${formatQuantity(count, 'learned value')} ${count === 1 ? 'was' : 'were'} not submitted`;
+  if (count === 0) return null;
+  return `${formatQuantity(count, 'learned value')} still ${count === 1 ? 'matches' : 'match'} no submitted value`;
 }
 
 function allLearnedText(view: ClusterView): string {

@@ -290,8 +290,8 @@ class CourseSession {
       return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
     const silent = `${name} did not start to listen for multicast messages within ${listenTimeoutMs / 1_000} s`;
-    const expected = `it must use the port that its config file gives in the line "${role}"`;
-    return { reason: `${silent}: ${expected}${lastError}`, problem: 'late' };
+    const expected = `Check that your program uses the port from the "${role}" line of the config file`;
+    return { reason: `${silent}${lastError}. ${expected}`, problem: 'late' };
   }
 
   #recordUp(node: CourseNode): void {
@@ -303,7 +303,9 @@ class CourseSession {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
-    const why = "The course's test scripts stop a process only if the config file's path is in its command line";
+    const why =
+      "Start every process with the config file's path as an argument. " +
+      "The course's test scripts use that path to find the processes to stop";
     this.#run.note('warning', `${name} leaves processes behind: ${truncateText(first, 80)}${more}. ${why}`);
   }
 
@@ -463,7 +465,7 @@ class CourseSession {
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
       submitted > 0 && learners.length > 0 && learners.every(({ printedLineCount }) => printedLineCount >= submitted);
-    return isFull ? 'every learner printed as many lines as there are values' : null;
+    return isFull ? 'each learner printed enough lines (one per submitted value)' : null;
   }
 
   #runPlannedKills(): void {
@@ -491,8 +493,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui could not listen on the same ` +
-          `port as ${node.name}. To share a port, paxos-tui needs Perl, or Node.js 22.12 or later. Install one of them`,
+        `messages from ${node.name} to other ${node.role} are lost. To forward them, paxos-tui must share ` +
+          `${node.name}'s port, but that failed. Install Perl, or upgrade Node.js to version 22.12 or later`,
       );
     }
     if (event.type === 'overflow') {
@@ -555,8 +557,8 @@ const valueBatchMax = 500;
 const externalTrafficText =
   "the programs' multicast messages could reach other computers. " +
   'paxos-tui normally prevents this with an isolated network, but cannot create one here\n' +
-  'to keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1"; ' +
-  'to run anyway, add --may-leave';
+  'to keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
+  'Or add --may-leave to allow the messages to leave this machine';
 
 /**
  * Returns a multicast address and ports that only this program uses. The ports must differ too, since some programs

@@ -203,7 +203,7 @@ export class HostedRun {
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;
-    this.note('info', `${how}: from now on, it is not an error if a program exits`);
+    this.note('info', `${how}. The test is over, so exiting is no longer an error`);
     this.#resolveFinished(atMs);
   }
 

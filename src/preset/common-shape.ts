@@ -84,8 +84,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). The key "pace" sets the speed with the dashboard. ' +
-        'At a different speed, a fault that is planned for a fixed time may hit a different step of Paxos.',
+      'Speed of the run with --headless, which shows no dashboard. Give it the same value as "pace" if faults ' +
+        'are planned for fixed times. Otherwise they may hit other steps of Paxos than they do in the dashboard.',
     ),
     'full',
   ),
@@ -123,8 +123,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of quirks')),
-      'Broken versions of Paxos that all nodes run ("paxos-tui gallery" lists them). Write each name in the "title" ' +
-        'of this preset too, so that nobody runs a broken version by accident.',
+      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". ' +
+        'Each name must also appear in the "title" of this preset, so that nobody runs a broken version by accident.',
     ),
     [],
   ),

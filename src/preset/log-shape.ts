@@ -82,15 +82,15 @@ const clientShape = v.pipe(
     keys: v.optional(
       describe(
         v.array(singleLineShape('a word'), expectedMessage('a list of words')),
-        'Keys to put in place of $key, such as [A, B]. The client sends its lists of operations (the setting ' +
-          '"lanes") once for each key. So "get $key" becomes "get A" and "get B".',
+        "Repeats the client's operations once for each key in this list. " +
+          'With [A, B], the operation "get $key" is sent as "get A" and as "get B".',
       ),
     ),
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'How many times the client sends each of its lists of operations (the setting "lanes"). In an operation, ' +
-          '$number is replaced by 1 the first time, 2 the second time, and so on.',
+        'How many times the client sends the operations that you list under "lanes". ' +
+          'With times: 2, the operation "put A $number" is sent as "put A 1" and later as "put A 2".',
       ),
     ),
     pause: v.optional(
@@ -105,7 +105,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" need lists of operations; add these with the setting "lanes"',
+    '"keys", "times" and "pause" work only if you list the operations to send. ' +
+      'Add a line such as "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -205,8 +206,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Each client runs in its own process. Use the setting "lanes" to give it lists of operations, or "load" ' +
-        'for random operations. Without either setting, the client sends what you type.',
+      'Each client runs in its own process. With the setting "lanes", it sends the operations that you list. ' +
+        'With the setting "load", it sends random operations. With neither, it sends what you type.',
     ),
     [],
   ),

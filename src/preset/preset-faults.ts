@@ -138,7 +138,8 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'A node, the moment at which it crashes, and the type of message that triggers the crash.',
+    'Crashes a node while it handles a message. Give the node, how far the node gets, and the type of the message. ' +
+      'With "before-persist", the node receives the message, but crashes before writing to its disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -282,8 +283,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Ends the fault "lie": the disk of this node works again. ' +
-        'Earlier writes that are still in memory are now saved too.',
+      'Ends the fault "lie", in which the disk of this node only pretends to save data. ' +
+        'The disk now really saves that data, unless the node has lost it in a crash.',
     ),
   ),
 });

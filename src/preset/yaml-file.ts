@@ -72,7 +72,8 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   if (half !== undefined)
     return refuse(
       offsetOf(half),
-      'the text is not valid Unicode: a \\u code from D800 to DFFF must be part of a pair. Type the character itself',
+      'this text has a \\u code between D800 and DFFF, which is only half of a Unicode character. ' +
+        'Add the other half, or type the character instead of its code',
     );
   const [alias] = aliases;
   if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);

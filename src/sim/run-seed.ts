@@ -130,7 +130,8 @@ const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
-  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}; the work was finished ${whenText}` };
+  if (unfinishedWork === null)
+    return { state: 'held', text: `${finishedWork}; the cluster finished its work ${whenText}` };
   const text = 'no decision was required in this run, since too few nodes were left or no client had a value';
   return { state: 'held', text };
 }

@@ -78,7 +78,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
   [
     'explore --loss --duplicate any',
-    'leave out --loss: the option "--duplicate any" already covers lost messages as well as duplicated ones',
+    'leave out --loss: it is not needed, since "--duplicate any" lets a message arrive many times or not at all',
   ],
   [
     'explore --quirk answers-before-sync',
@@ -96,7 +96,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
   [
     'explore --log --timers 1',
-    'leave out --timers: it limits resending, but --log already lets each message arrive any number of times',
+    'leave out --timers: it is not needed with --log, which acts as if every message could be resent forever',
   ],
   [
     'explore --quirk unites-runs',

@@ -31,7 +31,8 @@ async function warningsOf(seconds: number, answeredAtS: number | null): Promise<
 
 test('a proposer warns once if no acceptor answers', async () => {
   expect(await warningsOf(60, null)).toEqual([
-    'no acceptor answers the prepare; check that enough of them are running, with the same version of paxos-tui',
+    'no acceptor answers the prepare message. ' +
+      'Check that enough acceptors are running, and that they use the same version of paxos-tui',
   ]);
 });
 

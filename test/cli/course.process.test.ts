@@ -111,7 +111,7 @@ describe('the exit of one process does not affect the others', () => {
     await first?.exit;
     const again = course.start('acceptor', 1);
     await again.says(
-      /^acceptor 1: ignores a message from p\d: this acceptor \(id 1\) no longer has its original disk, .* not vote/m,
+      /^acceptor 1: ignoring a message from p\d: this acceptor \(id 1\) no longer has its original disk, .* not vote/m,
     );
     client.write('2\n');
     await learner.lines(2);

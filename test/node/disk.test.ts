@@ -9,7 +9,7 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedSince = 'is damaged or missing. A crash only damages an unfinished write, but ';
+const damagedSince = 'is damaged or missing. A crash cannot be the cause, because that write had already finished (';
 
 let folder: string;
 let file: string;
@@ -167,7 +167,7 @@ describe('damage before the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${damagedSince}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedSince}`);
     }
   });
 
@@ -176,7 +176,7 @@ describe('damage before the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: write number 1 ${damagedSince}more data was written after this one`,
+      `${file}: offset ${first}: the data of write number 1 ${damagedSince}more data was written after it)`,
     );
   });
 
@@ -185,14 +185,15 @@ describe('damage before the last batch', () => {
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
     const missing =
-      `offset ${first}: write number 1 ${damagedSince}` + `an intact write (number 2) was found at offset ${first}`;
+      `offset ${first}: the data of write number 1 ${damagedSince}` +
+      `the file continues with an intact write, number 2, at offset ${first})`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
     const foreign =
-      `offset ${identity}: write number 0 ${damagedSince}` +
-      `an intact write (number 0) was found at offset ${identity}`;
+      `offset ${identity}: the data of write number 0 ${damagedSince}` +
+      `the file continues with an intact write, number 0, at offset ${identity})`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -212,7 +213,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = `${damagedSince}this one had been synced to disk`;
+  const durable = `${damagedSince}it had been synced to disk)`;
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
@@ -223,11 +224,11 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${damagedSince}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedSince}`);
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));
-      expect(() => open()).toThrow(`${file}: offset ${first}: write number 1 ${durable}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${durable}`);
     }
     writeFileSync(file, whole);
     expect(open().storage.recoveredRecords).toEqual([promised(1), promised(2)]);
@@ -236,7 +237,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
   test('if all batches are missing, or the header is incomplete', async () => {
     await append(open().storage, [promised(1)]);
     truncateSync(file, 32);
-    expect(() => open()).toThrow(`write number 0 ${durable}`);
+    expect(() => open()).toThrow(`the data of write number 0 ${durable}`);
     truncateSync(file, 31);
     expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
     truncateSync(file, 0);
@@ -255,7 +256,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     truncateSync(file, readFileSync(file).length - 1);
     expect(open().storage.recoveredRecords).toEqual([promised(1)]);
     truncateSync(file, readFileSync(file).length - 1);
-    expect(() => open()).toThrow(`write number 0 ${durable}`);
+    expect(() => open()).toThrow(`the data of write number 0 ${durable}`);
   });
 
   test('but the sync marker of a deleted disk does not apply to a new disk', async () => {

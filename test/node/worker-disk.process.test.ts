@@ -100,8 +100,8 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: write number 0 is damaged or missing. ` +
-        'A crash only damages an unfinished write, but more data was written after this one. ' +
+      `${file}: offset 32: the data of write number 0 is damaged or missing. ` +
+        'A crash cannot be the cause, because that write had already finished (more data was written after it). ' +
         'The node may have lost promises, so it can only be restarted with an empty disk ' +
         '(type ":wipe a1" in the dashboard)\n',
     );

@@ -154,8 +154,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: the settings "keys", "times" and "pause" need lists of operations; ' +
-      'add these with the setting "lanes"',
+    'clients[0]: "keys", "times" and "pause" work only if you list the operations to send. ' +
+      'Add a line such as "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',

@@ -310,7 +310,8 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'a count twice',
     'ACCEPTORS 1',
     'PROPOSERS 1',
-    ':2: the number of PROPOSERS is given twice; expected a line such as "ACCEPTORS 3"',
+    ':2: an earlier line already gives the number of PROPOSERS. ' +
+      'This line should give the number of ACCEPTORS, as in "ACCEPTORS 3"',
   ],
   [
     'a count that is no number',

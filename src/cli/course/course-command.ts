@@ -28,7 +28,7 @@ export function addCourseCommands(
     .description(
       'run one role of the course project (atomic broadcast: all learners print the same values in the same order)',
     )
-    .argument('[words...]', 'the role, its id and the configuration file, then options')
+    .argument('[words...]', 'a role, an id and a config file, such as "acceptor 1 paxos.conf"; options may follow')
     .allowUnknownOption()
     .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Words:\n  ')}`)
     .action(async (words: readonly string[]) => {

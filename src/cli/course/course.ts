@@ -200,15 +200,22 @@ const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string
 /** A request is reported as unanswered after this time. Even a busy machine answers sooner. */
 const replyTimeoutMs = 10_000;
 
+const noAnswerText = (role: string, request?: string): string =>
+  `no ${role} answers${request === undefined ? '' : ` ${request}`}. ` +
+  `Check that enough ${role}s are running, and that they use the same version of paxos-tui`;
+
 /**
  * The replies that each request expects. A node resends these requests until it gets a reply, and warns its user if
  * none comes. That warning may be the only sign of trouble: a receiver with another version or other multicast groups
  * refuses the request, but says so only in its own terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
-  'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: 'no acceptor answers' },
-  'slot-prepare': { replyTypes: ['slot-promise', 'slot-rejected'], noReplyText: 'no acceptor answers the prepare' },
-  submit: { replyTypes: ['submit-ack'], noReplyText: 'no proposer answers the client' },
+  'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },
+  'slot-prepare': {
+    replyTypes: ['slot-promise', 'slot-rejected'],
+    noReplyText: noAnswerText('acceptor', 'the prepare message'),
+  },
+  submit: { replyTypes: ['submit-ack'], noReplyText: noAnswerText('proposer') },
 };
 
 type ExpectedReply = { readonly replyTypes: readonly Message['type'][]; readonly noReplyText: string };
@@ -252,11 +259,11 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
       }
       if (record.kind !== 'step') return;
       const text = unanswered(record);
-      if (text !== null) once(`${text}; check that enough of them are running, with the same version of paxos-tui`);
+      if (text !== null) once(text);
       for (const effect of record.effects) {
         if (effect.type !== 'ignored') continue;
         once(
-          printable(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`),
+          printable(`ignoring a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`),
         );
       }
     },

@@ -102,7 +102,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lessons.map(({ name, title, teaches }) => ({
       section: 'Learn' as const,
-      group: 'with real processes; start at the top',
+      group: 'real clusters, to run in this order',
       name,
       title,
       teaches: [teaches],

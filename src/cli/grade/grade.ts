@@ -133,7 +133,8 @@ async function gradeSubmission({
         };
       const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
       results.set(test.name, result);
-      printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
+      if (result.state === 'too busy') printNotice(`  the test "${test.name}" has no verdict, since ${result.reason}`);
+      else printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
       // A program that does not start in one test will not start in the other tests.
       if (result.state === 'not started') return { name, problem: null, results };
     }
@@ -268,7 +269,9 @@ export async function runWithRetries({
 
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
-  const reason = `it failed while other software kept this machine busy for ${busy} of ${all} s: ${attempt.reason}`;
+  const reason =
+    `other software kept this machine busy for ${busy} of ${all} s. ` +
+    `That may be why the test failed (${attempt.reason})`;
   return { ...attempt, state: 'too busy', reason };
 }
 

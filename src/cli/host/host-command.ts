@@ -154,7 +154,7 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'number of keys that clients use at a time, in the workloads kafka (logs) and txn-* (transactions)',
+      'with -w kafka: number of logs. With -w txn-*: number of keys that a transaction can choose from',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )
@@ -192,7 +192,12 @@ export function addHostCommand(
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )
-    .option('--settle <seconds>', 'with --course: how long after the proposers the clients start', parseSeconds, 2)
+    .option(
+      '--settle <seconds>',
+      'with --course: wait this long before starting the clients, once the other programs are ready',
+      parseSeconds,
+      2,
+    )
     .option(
       '--may-leave',
       'with --course: run even if no isolated network can be created; messages may then reach other computers',

@@ -47,7 +47,8 @@ export function addHuntCommand(
     .addOption(createConsistencyOption())
     .option(
       '--time-limit <seconds>',
-      'how long to search. Shortening a failing run has a separate limit of the same length, but at least 60 s',
+      'how long to search for a failing run. If hunt finds one, it gets this much time again ' +
+        '(but never less than 60 s) to remove needless steps from the run',
       parseSeconds,
       60,
     )

@@ -145,7 +145,7 @@ export async function openQuestion(
     },
   };
   const next = !isBroken
-    ? 'Then press ] to see the same run with one rule missing.'
+    ? 'Then press ] to see the run fail when nodes break a Paxos rule.'
     : `Then press ] ${isLast ? 'for the next question' : 'to break another rule'}.`;
   const where =
     openingStepCount <= setUpStepCount

@@ -58,7 +58,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'leave out --loss: the option "--duplicate any" already covers lost messages as well as duplicated ones';
+    return 'leave out --loss: it is not needed, since "--duplicate any" lets a message arrive many times or not at all';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
@@ -78,7 +78,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
   if (options.timers !== undefined)
-    return 'leave out --timers: it limits resending, but --log already lets each message arrive any number of times';
+    return 'leave out --timers: it is not needed with --log, which acts as if every message could be resent forever';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],

@@ -72,6 +72,14 @@ General options that also apply:
   --json  print the list of scenarios as JSON, one object per line (only if you
           do not name a scenario)
 
+A scenario is a text file of commands. Below each command comes a line "----",
+and then the answer, which says what the cluster did. Lines that begin with #
+are comments.
+
+paxos-tui runs the commands and compares each answer with the one in the file.
+If they differ, it prints the new answer and the line number. With --write, it
+saves new and missing answers in the file.
+
 Examples:
   paxos-tui scenario                           list the scenarios by topic, each
                                                with the rule that it shows
@@ -79,41 +87,38 @@ Examples:
   paxos-tui scenario ./mine.txt --write        replay your own, and write the
                                                answers into it
 
-A scenario is a text file of commands. Each command is followed by ---- and its
-answer, which says what the cluster did. Lines that begin with # are comments.
-An answer that differs from the file is printed with its line number; --write
-updates such answers and adds missing ones.
-
 Commands for single-decree Paxos:
   cluster proposers=1 acceptors=3 learners=1 clients=1
-                           create the nodes; add quirk=NAME to run a broken
-                           version of Paxos (see "paxos-tui gallery")
-  propose c5 value=x       the client c5 asks for the value x
-  deliver c5->p0 request   deliver one message: give FROM->TO and the first
-                           words of the message
-  deliver all prepare      deliver every prepare message in flight
-  verdict                  check the whole run
+                           Creates the nodes. Add quirk=NAME to run a broken
+                           version of Paxos (see "paxos-tui gallery").
+  propose c5 value=x       Client c5 asks for the value x.
+  deliver c5->p0 request   Delivers one message. Give the sender, the receiver
+                           and the first words of the message.
+  deliver all prepare      Delivers every prepare message in flight.
+  verdict                  Checks the whole run.
 
 Commands for a replicated log:
   cluster replicas=3 joiners=1 clients=1 app=kv
-                           a key-value store with three replicas; joiners=1
-                           adds a fourth that may join later
-  lead r0 with r1,r2       make r0 the leader, with promises from r1 and r2
+                           Creates a key-value store with three replicas. A
+                           fourth replica may join later.
+  lead r0 with r1,r2       Makes r0 the leader, with promises from r1 and r2.
   propose c4 value=put a x
-                           the client c4 sends the command "put a x"
+                           Client c4 sends the command "put a x".
   quietly deliver everything
-                           deliver all messages; "quietly" shortens the answer
-  campaign r2 with r1      like lead, but stop once r2 has sent its prepares
-  applied                  show how far each replica has executed the log
+                           Delivers all messages, and keeps the answer short.
+  campaign r2 with r1      Starts like "lead", but stops as soon as r2 has sent
+                           its prepare messages.
+  applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast:
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
-                           the learner l1 stays down until "start l1"
-  lead p1 with a1,a2       make p1 the leader, with promises from a1 and a2
-  submit c1 value=x        the client c1 sends x to all proposers
+                           Creates the nodes. Learner l1 stays down until the
+                           command "start l1".
+  lead p1 with a1,a2       Makes p1 the leader, with promises from a1 and a2.
+  submit c1 value=x        Client c1 sends x to all proposers.
   deliver p1->acceptors accept
-                           deliver a message to a whole group
-  start p1 again           start a second process with the same id as p1
+                           Delivers a message to a whole group.
+  start p1 again           Starts a second process with the same id as p1.
 
 Other commands:
   for messages             drop, duplicate, inject, in-flight
@@ -252,8 +257,9 @@ General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
           scenario of a violation
 
-This is a model checker for the code that the nodes run. It visits the states
-breadth first, so the run that it prints for a violation is a shortest one.
+This command is a model checker for the code that the nodes run. If it finds a
+violation, it prints a run that leads there in the fewest steps, since it
+searches breadth first.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.
@@ -261,9 +267,9 @@ states, so you may want to set --states-max.
 What is explored for single-decree Paxos:
   - The nodes are proposers, acceptors and learners. The search skips the leader
     election at the start. Each proposer has one request with its own value.
-  - Messages arrive in any order, or never. So lost messages are always covered.
-  - --loss makes losing a message a step of its own. This adds states, but never
-    changes the verdict.
+  - Messages arrive in any order, and some never arrive.
+  - You do not need --loss to test lost messages. That option only turns each
+    loss into a separate step. It adds states, but never changes the verdict.
   - A node that crashes restarts from its disk at once. It may also crash
     between syncing its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
@@ -274,11 +280,11 @@ What is explored with --log:
     each with one client.
   - Messages from leaders and candidates may be delayed, duplicated or lost,
     without any limit.
-  - Replies are simplified, to keep the search small. The promises or votes of
-    a quorum arrive together. A rejection arrives immediately or never. A
-    replica that asks for missed decisions (--catch-up) gets them immediately.
-  - A leader's heartbeat can tell the others which slots are decided. Only such
-    heartbeats are explored.
+  - Replies are simplified, to keep the search small:
+      The promises or votes of a quorum arrive together.
+      A rejection arrives immediately or never.
+      A replica that asks for missed decisions (--catch-up) gets them at once.
+  - The search skips a leader's heartbeats unless they announce a decision.
   - Reads, snapshots, membership changes and the forming of the cluster are not
     explored.
 

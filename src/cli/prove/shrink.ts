@@ -32,7 +32,8 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates ${outcome.property}, but --shrink cannot shorten this run. ` +
-        'It replays the messages as a script of commands (a scenario), and there the violation does not occur',
+        'The first step is to turn the run into a scenario (a script of commands). ' +
+        'That scenario did not reproduce the violation',
     );
     return exitCodes.propertyViolated;
   }
@@ -86,9 +87,12 @@ const runSizeText = ({ events, nodes }: ShrunkSeed['before']): string =>
 function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
-    notes.push('shrinking began with all decrees (instances of Paxos), since one alone did not show the violation');
+    notes.push(
+      'the scenario may contain several decrees (instances of Paxos). ' +
+        'Replaying just one decree did not reproduce the violation',
+    );
   if (keptPart === 'election')
-    notes.push('the scenario includes the leader election, since the violation occurred only with it');
+    notes.push('the scenario includes the leader election. A replay without the election showed no violation');
   if (!isMinimal) notes.push('the search hit its limit, so a shorter scenario may exist');
   return notes;
 }

@@ -35,15 +35,16 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
 --course checks the files that the learners of any Paxos implementation wrote.
-It makes the three checks of a university course on atomic broadcast:
+A university course on atomic broadcast requires these three checks:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
   3. The file contains all proposed values.
-It also checks that each value is learned exactly as often as it was proposed,
-and that no file ends in the middle of a line.
+paxos-tui adds two checks of its own:
+  - Each value is learned exactly as often as it was proposed.
+  - No file ends in the middle of a line.
 
-Without a quorum of acceptors (see --acceptors), nothing may be learned. The
-learners' files must then be empty, so check 3 is expected to fail.
+If too few acceptors ran to form a quorum (see --acceptors), the learners' files
+must be empty. Check 3 then fails, but this does not affect the exit code.
 
 Exit codes:
   0 every property holds   1 a property is violated, or a check failed
@@ -73,14 +74,16 @@ General options that also apply:
   --log-level debug  with --as text: also draw acknowledgements, heartbeats and
                      resent messages
 
+With --as html, you get a web page that steps through the run. If the run was
+simulated without random faults, the page also lets you kill a node and see what
+would have happened.
+
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
   paxos-tui export run3.ndjson --as text
   paxos-tui export run3.ndjson --as html --out run3.html
   paxos-tui export run3.ndjson --as svg --out run3.svg
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
-
---as html writes a web page on which you can alter the run.
 
 Exit codes:
   0 the diagram was written   2 bad usage or input
@@ -112,7 +115,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors ran; 2 means 2 out of 3, and 2/5 means 2 out of 5 (default: 3)',
+      'with --course: how many of the 3 acceptors were running (default: all). ' +
+        'If your cluster has another size, write 2/5 for 2 of 5',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

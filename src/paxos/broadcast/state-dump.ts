@@ -122,17 +122,17 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [inFlight.size > 0, `${inFlight.size} slots are in flight`],
     [
       nextSlot !== decidedBelow,
-      `it proposed in the slots below ${nextSlot}, but only those below ${decidedBelow} are decided`,
+      `it has proposed values up to slot ${nextSlot - 1}, but slot ${decidedBelow} is still undecided`,
     ],
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
-      `it has yet to propose again in ${proposalsToAdopt.size} slots that already have votes`,
+      `it must still propose the values that acceptors had accepted earlier for ${proposalsToAdopt.size} slots`,
     ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
     [
       queue.characterCount !== 0,
-      `values are still waiting to be proposed (their text is ${queue.characterCount} characters long)`,
+      `its queue of values to propose is not empty (${queue.characterCount} characters are left in it)`,
     ],
     [
       queue.texts.length > queue.textsHead,
@@ -142,6 +142,10 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
   ]);
 }
 
+/** Names the slots from `first` up to, but not including, `end`. */
+const slotsText = (first: number, end: number): string =>
+  end === first + 1 ? `slot ${first}` : `slots ${first} to ${end - 1}`;
+
 export function pendingWorkOfAcceptor({
   decidedBelow,
   persistedDecidedBelow,
@@ -150,12 +154,11 @@ export function pendingWorkOfAcceptor({
   return trueSentences([
     [
       decidedBelow < leaderDecidedBelow.decided,
-      `the slots below ${leaderDecidedBelow.decided} are decided, but it has learned only those below ${decidedBelow}`,
+      `it has not yet learned what was decided in ${slotsText(decidedBelow, leaderDecidedBelow.decided)}`,
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it knows that the slots below ${decidedBelow} are decided, ` +
-        `but its disk says so only for those below ${persistedDecidedBelow}`,
+      `it has not yet marked ${slotsText(persistedDecidedBelow, decidedBelow)} as decided on its disk`,
     ],
   ]);
 }
@@ -165,8 +168,7 @@ export function pendingWorkOfLearner({ appliedBelow, decidedElsewhereBelow, slot
   return trueSentences([
     [
       appliedBelow < decidedElsewhereBelow,
-      `the slots below ${decidedElsewhereBelow} are decided, ` +
-        `but it has printed only the values of the slots below ${appliedBelow}`,
+      `it has not yet printed the values that were decided in ${slotsText(appliedBelow, decidedElsewhereBelow)}`,
     ],
     [early > 0, `${early} decided slots are waiting for an earlier, missing slot`],
   ]);

@@ -128,7 +128,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
     [membership === null, 'it has yet to find out who the members are'],
     [
       appliedBelow < peersDecidedBelow,
-      `the slots below ${peersDecidedBelow} are decided, but it applied only those below ${appliedBelow}`,
+      `the log is decided up to slot ${peersDecidedBelow - 1}, but it has not yet applied slot ${appliedBelow}`,
     ],
     [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not applied it`],
     [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],
@@ -145,7 +145,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
           [
             leader.queue.characterCount !== 0,
-            `commands are still waiting to be proposed (their text is ${leader.queue.characterCount} characters long)`,
+            `its queue of commands to propose is not empty (${leader.queue.characterCount} characters are left in it)`,
           ],
           [
             leader.queue.commandTexts.length > 0,
