@@ -232,11 +232,8 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['a crash torn-persist', 'a crash in the middle of a disk write'],
   ['a crash after-persist', 'a crash just after a disk write'],
   ['a crash before-send', 'a crash just before a message is sent'],
-  [
-    'a datagram refused by a new disk',
-    'a node that lost its disk and then refused a message addressed to the old disk',
-  ],
-  ['a dead neighbour passed over', 'an election that went on without a node that did not answer'],
+  ['a datagram refused by a new disk', 'a message that was refused because the receiver had lost its disk'],
+  ['a dead neighbour passed over', 'an election that skipped an unresponsive node'],
   ['a value adopted', 'a proposer that adopted a value reported in a promise'],
   ['a client that moved on', 'a client that gave up on one proposer and tried another'],
   ['a wiped acceptor asked to vote', 'an acceptor that was asked to vote after it had lost its disk'],
@@ -254,7 +251,7 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['a change of the members', 'a membership change'],
   ['two changes of the members at once', 'a membership change that was decided before the previous one took effect'],
   ['a joiner that caught up', 'a joining replica that caught up with the log'],
-  ['a wiped member with a new seat', 'a replica that lost its disk and was added again as a new member'],
+  ['a wiped member with a new seat', 'the return of a replica as a new member after losing its disk'],
   ['votes of several steps in one message', 'an acceptor that answered several accept messages with one reply'],
 ]);
 

@@ -36,7 +36,9 @@ test('a broken version is reported with the shortest scenario, which replays wit
   const words = ['explore', '--quirk', 'forgets-promise', '--crash', '1', '--cores', '2'];
   const { code, stdout } = await run(...words, '--out', file);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^promise-monotone is VIOLATED: a\d restarted and forgot it had promised \d\.p\d\n/);
+  expect(stdout).toMatch(
+    /^the property "promise-monotone" is VIOLATED: a\d restarted and forgot it had promised \d\.p\d\n/,
+  );
   expect(stdout).toContain('the shortest run to this violation has 3 steps');
   expect(stdout).toMatch(/^the checker agrees: promise-monotone is violated: /m);
   expect(stdout).toContain(`see it: paxos-tui scenario ${file}\n`);
@@ -55,7 +57,8 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const { code, stdout } = await run(...words, '--quirk', 'proposes-over-reports', '--out', file);
   expect(code).toBe(1);
   expect(stdout).toMatch(/^the checker agrees: .* is violated: /m);
-  expect(stdout).toContain('bounds: 3 replicas, 2 of them may lead, 1 slot, ');
+  expect(stdout).toContain('bounds: 3 replicas, of which 2 may lead. ');
+  expect(stdout).toContain('Each run has at most 1 slot, ');
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold/);

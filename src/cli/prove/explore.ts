@@ -114,7 +114,7 @@ function violationLines(
   writtenTo: string | null,
 ): readonly string[] {
   return [
-    ...findings.map(({ property, text }) => `${property} is VIOLATED: ${text}`),
+    ...findings.map(({ property, text }) => `the property "${property}" is VIOLATED: ${text}`),
     `the shortest run to this violation has ${formatQuantity(depth, 'step')}; ${size} visited`,
     ...verdict.map((line) => `the checker agrees: ${line}`),
     ...(writtenTo === null ? [] : [`see it: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),

@@ -3,7 +3,7 @@ import type { PropertyName } from '../../checker/verdict.js';
 import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../paxos/bugs.js';
 
 export type BugDescription = {
-  /** Describes the bug in one or two whole sentences. */
+  /** Describes the bug in a few short sentences. */
   readonly sentence: string;
   /** The first property other than agreement that the bug violates. */
   readonly breaks: PropertyName;
@@ -115,8 +115,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'To find the highest ballot in its promises, a proposer compares node ids before rounds. So it may prefer an ' +
-      'old value to a newer one.',
+    'A proposer must adopt the accepted value with the highest ballot. Here, it compares ballots by node id ' +
+      'first, not by round. So it may adopt an old value instead of the newest one.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
@@ -216,8 +216,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A restarted acceptor tells a new leader to skip every slot in its snapshot, even if no other replica knows ' +
-      'the decision. If this acceptor then crashes, the leader waits forever for that decision.',
+    'After a restart, an acceptor wrongly reports that it has discarded some decided slots. So a new leader ' +
+      'proposes nothing for these slots, and waits to be told their values. If the only replica that knows the ' +
+      'values crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -246,13 +247,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader learns that a higher ballot has decided a slot, but keeps leading. It announces "decided" without ' +
-      'naming the value, so followers execute the losing value that they accepted from this leader.',
+    'An old leader proposes x for a slot, and then learns that y was decided there in a higher ballot. The leader ' +
+      'should step down. Instead it announces "this slot is decided", without naming the value. So a follower that ' +
+      'accepted x executes x, not y.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader gets a snapshot of slots decided under another leader, but keeps leading. It announces "decided" ' +
-      'without naming the values, so followers execute the losing values that they accepted from it.',
+    'An old leader proposes x for a slot, but y is decided there in a higher ballot. The leader receives a ' +
+      'snapshot that covers the slot, and should step down. Instead it announces "this slot is decided", without ' +
+      'naming the value. So a follower that accepted x executes x, not y.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -310,8 +313,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A cluster was wiped and began a new log, but one replica still has the old log. Both logs have the same ' +
-      'cluster id, and replicas check nothing else, so they copy decisions from the old log.',
+    'The members of a cluster lose their disks and start a new log. One other replica still has the old log. The ' +
+      'members trust this replica just because it has the same cluster id. So they copy its old decisions into the ' +
+      'new log.',
   ),
 };
 
@@ -335,29 +339,32 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'All acceptors but one lost their disks, and the cluster started afresh. A proposer lets the remaining ' +
-      'acceptor join the new cluster, where the old votes can replace newly chosen values.',
+      'An acceptor is left over from an old cluster, and still has its old votes on disk. A proposer wrongly adds ' +
+      'this acceptor to a new cluster. An old vote can then replace a value that the new cluster has chosen.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'A restarted acceptor forgets which list of acceptors is in use, and follows a list that never took effect. ' +
-      'The others then lack its promise, and may be too few to elect a leader.',
+      'An acceptor has stored a new list of acceptors, but that list never took effect. After a restart, the ' +
+      'acceptor wrongly treats that list as the current one. So it refuses proposers that use the correct list. ' +
+      'They may then get too few promises to become the leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'An acceptor gives a promise to a proposer left over from an earlier run of the cluster. That proposer has ' +
-      'an outdated list of acceptors, so its quorum may miss a chosen value and overwrite it.',
+      'A cluster is set up from scratch, but a proposer of the old cluster is still running. An acceptor wrongly ' +
+      'gives it a promise. The proposer has an outdated list of acceptors, so it may not hear that a value was ' +
+      'chosen. It can then overwrite that value.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Acceptors tell a new leader that a slot is decided, so the leader skips it. But they have not stored this ' +
-      'fact: after a restart, no node knows the decision, and none proposes the value again.',
+      'Acceptors tell a new leader "this slot is decided", without the value. So the leader proposes nothing for ' +
+      'the slot. But the acceptors have not written the decision to disk, and forget it when they restart. Then no ' +
+      'node knows which value was decided.',
     known: null,
   },
   'counts-twins-promises': {
@@ -370,8 +377,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which rounds are used, but ignores answers from acceptors missing ' +
-      'from its member list. So it may overlook its own last ballot, and use that ballot again.',
+      'A restarted proposer needs an unused ballot, so it asks the acceptors which ballots they have promised. But ' +
+      'it ignores any acceptor that it does not know as a member. If only that acceptor reports the ballot from ' +
+      'before the restart, the proposer uses the same ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {

@@ -22,8 +22,8 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N or storage=memory|disk. ' +
-  'You can also start a node later (late=a3), run a broken version (quirk=forgets-promise), ' +
-  'or crash a node (crash=a2:before-send:promise:1 crashes a2 before it sends its first promise). ' +
+  'You can also start a node later (late=a3) or run a broken version (quirk=forgets-promise). ' +
+  'To crash a2 before it sends its first promise, write "crash=a2:before-send:promise:1". ' +
   'For a replicated log, write "cluster replicas=3". For an atomic broadcast, write "cluster broadcast"';
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
 const namedNodesMax = 20;
@@ -298,8 +298,9 @@ const isBroadcastCluster = (words: readonly string[]): boolean => words.includes
 
 const broadcastClusterUsage =
   `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}). ` +
-  'You can also limit the slots in progress (window=N), the values per slot (batch=N), ' +
-  'and how many acceptors may exist (acceptors-max=N, no less than acceptors=N)';
+  'You can also limit the slots in progress (window=N) and the values per slot (batch=N). ' +
+  'To start with 3 acceptors and allow up to 5, write "acceptors=3 acceptors-max=5". ' +
+  'The second number must not be smaller than the first';
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };

@@ -416,8 +416,7 @@ function startCommand(
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
       return requestRejected(
-        `${name} cannot run twice, since both processes would need the same port; ` +
-          'this command works only for the proposers of an atomic broadcast',
+        `cannot start a second copy of ${name}. Only a proposer of an atomic broadcast can run as two copies`,
       );
     }
     const twin = startSecondProcess(nodes, node);

@@ -127,7 +127,7 @@ function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: b
   const { world } = cluster;
   const fault = parseScenarioFault(cluster, ['cut', ...words].join(' '));
   if (!fault.ok) return fault;
-  if (fault.value.type !== 'links') return requestRejected('expected links, as in "cut p0 -> a2"');
+  if (fault.value.type !== 'links') return requestRejected('expected a sender and a receiver, as in "cut p0 -> a2"');
   const { rules } = world.settings;
   changeFaultSettings(world, { rules: isCut ? withFault(rules, fault.value) : withoutFault(rules, fault.value) });
   const links = words.join(' ').replace(/\s*->\s*/, '->');

@@ -60,7 +60,8 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => 'only an atomic broadcast has the command for founding a new cluster ("found")',
+      bootstrap: () =>
+        'you cannot use the command "found" in a replicated log. It sets up the cluster of an atomic broadcast',
       campaign,
       becomeLeader,
     }),

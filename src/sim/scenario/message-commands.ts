@@ -5,8 +5,7 @@ import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import type { Datagram } from '../process.js';
 import {
-  broadcastMessageSyntaxes,
-  configurationSyntaxHint,
+  broadcastMessageExamples,
   logMessageSyntaxes,
   messageSyntaxes,
   parseBroadcastMessage,
@@ -98,7 +97,8 @@ export function deliverEverything(
 
 type MessageParser = {
   parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
-  readonly syntaxes: readonly string[];
+  /** Describes the valid messages. An error shows this text after the word "expected". */
+  readonly expected: string;
   /**
    * Parses a sender and its disk: "a1#9" means a1 with its ninth disk. A scenario can forge a message from an earlier
    * run by naming a disk other than the sender's current disk.
@@ -112,27 +112,31 @@ type MessageParser = {
 const parseSenderWithDisk: MessageParser['parseSender'] = (sender, nodes) =>
   sender.includes('#') ? parseNodeWithDisk(sender, nodes) : null;
 
+const oneOf = (syntaxes: readonly string[]): string => `one of: ${syntaxes.map((form) => `"${form}"`).join(', ')}`;
+
 const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
-  decrees: { parse: parseMessage, syntaxes: messageSyntaxes, parseSender: () => null },
+  decrees: { parse: parseMessage, expected: oneOf(messageSyntaxes), parseSender: () => null },
   log: {
     parse: (words, nodes) => parseLogMessage(withNodeNumbers(words, nodes)),
-    syntaxes: logMessageSyntaxes,
+    expected: oneOf(logMessageSyntaxes),
     parseSender: parseSenderWithDisk,
   },
-  broadcast: { parse: parseBroadcastMessage, syntaxes: broadcastMessageSyntaxes, parseSender: parseSenderWithDisk },
+  broadcast: {
+    parse: parseBroadcastMessage,
+    expected: `a message like one of these: ${broadcastMessageExamples.join(', ')}`,
+    parseSender: parseSenderWithDisk,
+  },
 };
 
 export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: readonly string[]): CommandResult {
-  const { parse, syntaxes, parseSender } = messageParsers[cluster.protocol];
+  const { parse, expected, parseSender } = messageParsers[cluster.protocol];
   const [sender = '', receiver = ''] = arrow.split('->');
   const stray = parseSender(sender, cluster.nodesByName);
   const [from, to] = [stray?.node ?? cluster.nodesByName.get(sender), cluster.nodesByName.get(receiver)];
   if (from === undefined || to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
   const message = parse(withCurrentMessageName(words.join(' '), cluster.protocol), cluster.nodesByName);
   if (message === null) {
-    const forms = syntaxes.map((form) => `"${form}"`).join(', ');
-    const hint = cluster.protocol === 'broadcast' ? `. ${configurationSyntaxHint}` : '';
-    return requestRejected(`"${words.join(' ')}" is not a valid message; expected one of: ${forms}${hint}`);
+    return requestRejected(`"${words.join(' ')}" is not a valid message; expected ${expected}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

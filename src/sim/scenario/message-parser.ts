@@ -138,25 +138,24 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
 // Messages of an atomic broadcast.
 
 /**
- * The message syntax for a broadcast. It differs from the syntax for a replicated log in three ways: a prepare also
- * names a configuration, `status` is added, and `accepted` and `join` are missing.
+ * One example of each message of a broadcast. The syntax differs from that of a replicated log in three ways: a prepare
+ * also names a configuration, `status` is added, and `accepted` and `join` are missing.
  */
-export const broadcastMessageSyntaxes: readonly string[] = [
-  'prepare BALLOT from slot N under CONFIGURATION',
-  ...logMessageSyntaxes.filter((form) => !/^(prepare|accepted|join)\b/.test(form)),
-  'status CONFIGURATION in force',
-];
-
-export const configurationSyntaxHint =
-  'Write BALLOT as in "1.p1". ' +
-  'Write CONFIGURATION as in "configuration 0 of a1 a2 a3": its number, then its acceptors. ' +
-  '"decided to N" means that the slots below N are decided. "in force" means that the configuration is in use';
+export const broadcastMessageExamples = [
+  '"prepare 1.p1 from slot 0 under configuration 0 of a1 a2 a3" (a configuration is a list of acceptors)',
+  '"accept 1.p1 slot 0: no-op"',
+  '"rejected 1.p1 promised 2.p1"',
+  '"heartbeat 1.p1 decided to 3" (the first 3 slots are decided)',
+  '"decisions 1.p1 slot 0: no-op"',
+  '"catch-up from slot 0"',
+  '"status configuration 0 of a1 a2 a3 in force" (the sender uses this list of acceptors)',
+] as const;
 
 type NodesByName = ReadonlyMap<string, NodeId>;
 
 /**
  * Parses a message of a broadcast. Ballots are written with the proposer's label, as in 1.p2. Returns null if the text
- * matches none of `broadcastMessageSyntaxes`.
+ * follows none of the forms in `broadcastMessageExamples`.
  */
 export function parseBroadcastMessage(words: string, nodes: NodesByName): Message | null {
   const [, told] = /^status configuration (.+) in force$/.exec(words) ?? [];

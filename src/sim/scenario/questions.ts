@@ -116,7 +116,7 @@ export function playQuestion(
     { ...wrong, played: wrong.played.slice(0, failure.commandCount) },
     decisiveEvent,
     isBrokenAsWritten ? 'after the events' : 'none',
-    `At this step, the run breaks the rule that ${rule}`,
+    `This step breaks the rule: ${rule}`,
   );
   const { steps, closingComment } = withoutRule.script;
   return {
@@ -124,7 +124,7 @@ export function playQuestion(
       right,
       decisiveEvent,
       isBrokenAsWritten ? 'none' : 'with the events',
-      `At this step, the run follows the rule that ${rule}`,
+      `This step follows the rule: ${rule}`,
     ),
     withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
   };
@@ -221,5 +221,8 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
   });
   // Shortens the violation's text for students. The part after a semicolon only guesses at the cause, so it is dropped.
   const text = worst?.text.replace(/;.*$/, '') ?? breaks;
-  return { commandCount: index < 0 ? played.length : index + 1, text: `Without this rule, the run fails: ${text}.` };
+  return {
+    commandCount: index < 0 ? played.length : index + 1,
+    text: `Without this rule, the run fails because ${text}.`,
+  };
 }

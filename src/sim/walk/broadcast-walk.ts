@@ -53,7 +53,9 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     walk.setConnectivity((from, to) => far.includes(from) || far.includes(to));
     const each = walk.pick(acceptors);
     const isWiped = each.runner !== null && mayLoseDisk?.(each.node) === true && walk.chanceOneIn(2);
-    if (each.runner === null || isWiped || walk.chanceOneIn(2)) walk.cluster.restartProcess(each, isWiped);
+    const wasDown = each.runner === null;
+    const isStarted = wasDown || isWiped || walk.chanceOneIn(2);
+    if (isStarted) walk.cluster.restartProcess(each, isWiped);
     if (node.runner === null) walk.cluster.startProcess(node);
     const isToFew = walk.chanceOneIn(2);
     for (let rolls = walk.random.between(1, 8); rolls > 0; rolls--) {
@@ -63,13 +65,12 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
         !isToFew || message.type !== 'acceptor-probe' || message.configuration === null || few.includes(to);
       walk.deliverAll({ isDelivered: isHeard });
     }
-    const cutOff = far.length === 0 ? '' : `, but is cut off from ${processNamesOf(far)}`;
+    const cutOff = far.length === 0 ? '' : `. It cannot reach ${processNamesOf(far)}`;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. Updates to the list of acceptors can reach ${receivers}` : '';
-    const state = isWiped ? 'has lost its disk' : 'is running';
-    walk.stepDescriptions.push(
-      `${each.name} ${state}. Next, ${node.name} asks which acceptors are up${cutOff}${reached}`,
-    );
+    const reached = isToFew ? `. If it sends out its list, ${receivers} can receive the list` : '';
+    const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
+    const start = isStarted ? `${each.name} ${how}. Then ` : '';
+    walk.stepDescriptions.push(`${start}${node.name} tries to make a list of the running acceptors${cutOff}${reached}`);
   }
 }
 
@@ -388,8 +389,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${leader.name} and the new acceptors restart. Then ${leader.name} asks which acceptors are up. ` +
-      `The first answer comes from ${behind.name}, which still has the old list of acceptors`,
+    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} asks which acceptors are up. ` +
+      `At first only ${behind.name} answers, and it does not know that the cluster has added ${processNamesOf(late)}`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -585,7 +586,8 @@ function randomizeConnectivity({ walk, proposers, acceptors }: BroadcastWalk): s
       lost,
     );
     const names = processNamesOf(some);
-    return `${isApart ? `a partition separates ${names} from the others` : `only ${names} can reach each other`}${but}`;
+    if (isApart) return `a partition separates ${names} from the others${but}`;
+    return `all links are cut${some.length < 2 ? '' : `, except those between ${names}`}${but}`;
   }
   const oneIn = walk.pick([2, 3]);
   const pairs: string[] = [];

@@ -101,8 +101,9 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} is cut off from ${processNamesOf(far)}. ` +
-      'It asks for missed decisions, but reaches only replicas that still have the log from before the disk loss',
+    `${behind.name} is cut off from ${processNamesOf(far)}, ` +
+      `so it can ask only ${processNamesOf(strangers)} for missed decisions. ` +
+      `But the log there is an old one, from before ${processNamesOf(members)} lost their disks`,
   );
   return true;
 }
@@ -147,7 +148,7 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   walk.stepDescriptions.push(
     `the leader ${node.name} is cut off, and ${next.name} takes over. ` +
       `Then ${reader.name} sends a read to ${node.name}. ` +
-      `Late replies to an old heartbeat now reach ${node.name}, as if it were still the leader`,
+      `Now ${node.name} receives late replies to an old heartbeat. It must not conclude that it still leads`,
   );
   return true;
 }
@@ -278,10 +279,10 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `the leader ${node.name} asks ${next.name} for missed decisions. ` +
-      `Then ${node.name} restarts and begins phase 1. ` +
-      `Meanwhile, ${next.name} becomes the leader. Now the requested decisions reach ${node.name}, ` +
-      `followed by the delayed promises of ${friend.name} and ${voter.name}`,
+    `${node.name} asks ${next.name} for missed decisions, but the request is delayed. ` +
+      `Then ${node.name} restarts and begins phase 1, but the promises are delayed too. ` +
+      `Meanwhile, ${next.name} becomes the leader. ` +
+      `In the end, ${node.name} receives the decisions first, and then the promises`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

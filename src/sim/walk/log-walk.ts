@@ -59,8 +59,9 @@ export const electLeader: LogWalkStep = (logWalk, node) => {
       ? ['heartbeat']
       : [];
   walk.deliverAll({ lostTypes, isDelivered: (inFlight) => !isOfOthers(inFlight) });
-  const result = walk.isLeader(node) ? ', and now leads' : '';
-  return `${node.name} tries to become the leader while connected to ${processNamesOf(voters)}${result}`;
+  const result = walk.isLeader(node) ? ', and succeeds' : '';
+  const help = voters.length === 0 ? 'on its own' : `with the help of ${processNamesOf(voters)}`;
+  return `${node.name} tries to become the leader ${help}${result}`;
 };
 
 const requestNextOperation: LogWalkStep = (logWalk, node) => requestOperation(logWalk, node, nextOperation(logWalk));
@@ -232,8 +233,9 @@ function decideOnStoppingReplicas(
     walk.deliverAll({ isDelivered: (inFlight) => !isOfPast(inFlight) });
   }
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
+  const names = processNamesOf(gone);
   const detail = isTold
-    ? `but cannot reach ${processNamesOf(gone)}, who can fetch the decisions afterwards`
+    ? `but cannot reach ${names}. Afterwards, ${names} ${gone.length > 1 ? 'ask' : 'asks'} for the missed decisions`
     : 'but its heartbeats, which would announce the decisions, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
@@ -268,7 +270,7 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
       walk.chanceOneIn(3) ? sendHeartbeat(logWalk, leader) : null,
     ];
     const actions = told.filter((words) => words !== null).join('; then ');
-    walk.stepDescriptions.push(`${processNamesOf(side)} can reach only each other; ${actions}`);
+    walk.stepDescriptions.push(`a partition separates ${processNamesOf(side)} from the others. Now ${actions}`);
   }
 }
 

@@ -120,10 +120,10 @@ describe('a proposer that is started twice', () => {
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(
-      / cannot run twice, .*; this command works only for the proposers of an atomic broadcast$/,
+      /cannot start a second copy of \w+\. Only a proposer of an atomic broadcast can run as two copies$/,
     );
     expect(failure(cluster, 'start a1 again')).toMatch(
-      / cannot run twice, .*; this command works only for the proposers of an atomic broadcast$/,
+      /cannot start a second copy of \w+\. Only a proposer of an atomic broadcast can run as two copies$/,
     );
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
@@ -168,7 +168,7 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
     expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is not a valid message');
   }
   expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain(
-    'is not a valid message; expected one of: "prepare BALLOT',
+    'is not a valid message; expected a message like one of these: "prepare 1.p1',
   );
 });
 
@@ -206,7 +206,7 @@ test('the command "found" activates a configuration without electing a leader', 
     'p1 could not form the cluster: fewer than a quorum of acceptors confirmed its members',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
-    'only an atomic broadcast has the command for founding a new cluster ("found")',
+    'you cannot use the command "found" in a replicated log. It sets up the cluster of an atomic broadcast',
   );
 });
 

@@ -63,19 +63,17 @@ export const operationOf = (leader: number, sequence: number): string =>
 export const commandOf = (leader: number, sequence: number): string =>
   formatCommand({ session: leader + 1, sequence, acknowledgedUpTo: 0, operation: operationOf(leader, sequence) });
 
-/** Example: "5 replicas, 2 of them may lead, 1 slot, ballots up to round 1, 1 request for missed decisions, ...". */
+/** Example: "5 replicas, of which 2 may lead. Ballots go up to round 1. Each run has at most 1 slot, ...". */
 export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, crashes }: LogBounds): string {
-  const some = (count: number, noun: string, nouns = `${noun}s`): string =>
-    count === 0 ? `no ${nouns}` : count === 1 ? `1 ${noun}` : `${count} ${nouns}`;
+  const atMost = (count: number, noun: string, nouns = `${noun}s`): string =>
+    count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
   return [
-    formatQuantity(replicas, 'replica'),
-    `${leaders} of them may lead`,
-    formatQuantity(slots, 'slot'),
-    `ballots up to round ${rounds}`,
-    `${some(catchUps, 'request')} for missed decisions`,
-    some(crashes, 'crash', 'crashes'),
-    'messages may arrive any number of times, or never',
-  ].join(', ');
+    `${formatQuantity(replicas, 'replica')}, of which ${leaders} may lead`,
+    `Ballots go up to round ${rounds}`,
+    `Each run has ${atMost(slots, 'slot')}, ${atMost(crashes, 'crash', 'crashes')}, ` +
+      `and ${atMost(catchUps, 'request')} for missed decisions`,
+    'A message may be lost, or arrive any number of times',
+  ].join('. ');
 }
 
 export const checkedLogProperties: readonly PropertyName[] = [

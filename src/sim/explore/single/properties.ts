@@ -122,7 +122,10 @@ function historyAfterSend(
   if (message.type === 'accept') return { ...facts, proposals: withProposal(facts.proposals, message.proposal) };
   if (message.type === 'accepted') {
     if (!facts.votes.some((vote) => isSameProposal(vote, message.proposal))) {
-      const text = `replies "accepted" to ${formatProposal(message.proposal, ballotText)}, but has not stored it`;
+      const { value, ballot } = message.proposal;
+      const text =
+        `says that it accepted ${value} in ballot ${ballotText(ballot)}, but has not stored this vote. ` +
+        'So its later promises may fail to report the vote';
       findings.push({ property: 'accept-respects-promise', text });
     }
     return facts;
@@ -260,8 +263,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;
-      const risk = 'another value may have been chosen at a lower ballot, or may still be';
-      const text = `${labelOf(configuration, node)} proposes ${what}, although ${risk}`;
+      const risk = 'a lower ballot may have chosen another value, or may still choose one';
+      const text = `${labelOf(configuration, node)} proposes ${what}. This is not safe, because ${risk}`;
       return { property: 'safe-at', text };
     }
   }
