@@ -23,7 +23,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from the bank's own account, "vault"` },
     { syntax: 'withdraw ACCOUNT AMOUNT', description: `moves money to the bank's own account, "vault"` },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
-    { syntax: 'total', description: "sums all accounts, the bank's too; the sum is constant" },
+    { syntax: 'total', description: 'adds up all money in the bank; this sum never changes' },
   ],
   register: [
     { syntax: 'read', description: 'reads the value' },

@@ -19,7 +19,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   'two-die': [/decided \d+, known to/, 'jX', /x a1 /, 'jX', /x a2 /, 'd'],
   'no-op': [/r1 +(?:member|leader)/, '4', /^ +0 .*no-op/m, 'g'],
   'new-leader': [/L r0 /, 'X'],
-  'new-seat': [/L r0 /, 'jjX', /x r2 /, 'R', /wiped\?/, 'y', /r2 .* up/, ':members remove 2 add 2\r'],
+  'new-seat': [/L r0 /, 'jjX', /x r2 /, 'R', /wiped\?/, 'y', /r2 .* up/, ':members remove r2 add r2\r'],
   'one-order': [/learned 200 of 200/, 'p', /Submit:/, 'hello\r'],
 };
 
@@ -66,8 +66,8 @@ test('the challenge find-the-rule reports whether an answer is right', async () 
   const said: string[] = [];
   for (const answer of ['1', '2', '3']) {
     terminal.press(`:answer ${answer}\r`);
-    await terminal.until(new RegExp(`${answer} is wrong\\. Keep playing, then try again|It is bug ${answer}`));
-    if (!terminal.screen().join('\n').includes(`${answer} is wrong`)) break;
+    await terminal.until(new RegExp(`answer "${answer}" is wrong\\. Keep playing, then try again|It is bug ${answer}`));
+    if (!terminal.screen().join('\n').includes(`answer "${answer}" is wrong`)) break;
     said.push(answer);
   }
   expect(said.length).toBeLessThan(3);

@@ -96,7 +96,7 @@ describe('the page of a node', () => {
     expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are confirmed as decided/);
     expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
-      /votes +count, since this acceptor is on the list of members\nmembers +a1 a2 a3; any 2 are a quorum/,
+      /voting +this acceptor is a member, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
     );
     expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +nothing/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
@@ -130,7 +130,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
     expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
-    expect(asked('R', now)).toBe('Restart a2 with its disk wiped? It will not vote in this run again.');
+    expect(asked('R', now)).toBe('Restart a2 with its disk wiped? After that, it can no longer vote.');
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
     const wipe = { atMs: 59_500, request: { type: 'restart', node: a2, wipe: true } } as const;
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(

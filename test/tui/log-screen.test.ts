@@ -307,8 +307,8 @@ describe('a load', () => {
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. For example, "load 100 64b 20% c3" makes client c3 keep 100 operations pending. ' +
-        'Each has 64 bytes, and 20% are reads. You may leave out any part. "load off" stops the load.',
+      '"much" is not understood. Try "load 100 64b 20% c3". It means 100 operations at a time, 64 bytes each, ' +
+        '20% reads, sent by client c3. You may leave out any part. "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);

@@ -120,7 +120,7 @@ test('a search goes back past the lines in memory to the first match, and forwar
   }
   expect(found).toEqual(expected.map(({ id }) => id).reverse());
   expect(store.state.notice?.text).toBe(
-    '"pre-empted" was not found above. The search went back to the start of the run.',
+    '"pre-empted" was not found above. The search covered all earlier events of the run.',
   );
   expect(store.facts.viewedEvent?.event).toBeLessThanOrEqual(expected[logLinesMax]?.event ?? records.length);
   await press('N');
@@ -173,7 +173,7 @@ describe.each([
     };
     expect(await all('n')).toEqual(expected.map(({ id }) => id).reverse());
     expect(store.state.notice?.text).toBe(
-      `"${words}" was not found above. The search went back to the start of the run.`,
+      `"${words}" was not found above. The search covered all earlier events of the run.`,
     );
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });

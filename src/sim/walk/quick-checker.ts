@@ -103,8 +103,10 @@ export class QuickChecker {
     let claimed = this.#appliedByDisk.get(disk) ?? (0 as Slot);
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
-      const text = `a restarted replica lost the decision, after reporting every slot below ${claimed} as executed`;
-      if (applied < claimed) return { text, slot: applied };
+      const text =
+        `a replica reported that it had executed all slots up to slot ${claimed - 1}. ` +
+        `Then it restarted, and no longer had the decision for slot ${applied}`;
+      if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
       if (effect.type !== 'send' || effect.message.type !== 'replica-status') continue;
@@ -154,9 +156,10 @@ export class QuickChecker {
         return this.#recordResponse(effect);
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
-        const missed = `a completed command in slot ${floor - 1}`;
-        const text = `a read stops too early: it sees only earlier slots, so it misses ${missed}`;
-        return effect.index < floor ? { text, slot: effect.index } : null;
+        const text =
+          `the command in slot ${floor - 1} was completed. A read that began afterwards missed this command, ` +
+          `because the read saw only the slots below ${effect.index}`;
+        return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {
         const { message } = effect;

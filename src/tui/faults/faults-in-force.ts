@@ -133,9 +133,11 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
         : `loss ${percentText(effect.ratio)} of ${what}`;
     case 'burst': {
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
-      const chances = `${percentText(enterRatio)} chance to start one and ${percentText(leaveRatio)} to end it`;
-      const lost = lossRatio === 1 ? 'all' : percentText(lossRatio);
-      return `burst loss of ${what}: ${lost} are lost in a burst. Each message has a ${chances}`;
+      const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
+      return (
+        `${lost} are lost during bursts. A burst starts with a chance of ${percentText(enterRatio)} per message, ` +
+        `and ends with a chance of ${percentText(leaveRatio)} per message`
+      );
     }
     case 'delay': {
       const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);

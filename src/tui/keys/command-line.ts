@@ -198,7 +198,7 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 /** Explanations for the forms of commands whose syntax does not explain itself. */
 export const commandNotes: ReadonlyMap<string, string> = new Map([
-  [membersUsage, 'use at least one [...]; "2+2" means quorums of 2 in phase 1 and 2 in phase 2'],
+  [membersUsage, 'type one or more of the three parts. "2+2" means quorums of 2 in phase 1 and 2 in phase 2'],
 ]);
 
 /** The syntax of each command, for the hint below the input line. */

@@ -97,7 +97,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
     return decreeOfViolation(violation, facts) === null
-      ? `There is no decision to explain: this violation is not about a single ${unit}.`
+      ? `This key shows how one ${unit} was decided, but the violation on the screen is not tied to one ${unit}.`
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;

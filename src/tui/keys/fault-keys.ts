@@ -99,7 +99,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The new key to duplicate is "2", but "d" still works.'),
+        effect: releaseChosenMessage('duplicate', ' You can also press "2" instead of "d".'),
         whyUnavailable: mayReleaseMessages,
       },
       {

@@ -44,7 +44,7 @@ export const diagramKeys: KeySection = {
     {
       keys: 'O',
       hint: 'columns',
-      label: 'give each client and learner its own column, or merge them into one',
+      label: 'give each client and learner its own column; press again to let them share columns',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
       whyUnavailable: (state) => (state.diagram.isShown ? null : 'This key works only in the diagram: press 5 first.'),

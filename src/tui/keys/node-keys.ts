@@ -150,7 +150,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'A quorum of acceptors would then be empty. They may start over from slot 0 and decide other values.'
+    ? 'The acceptors without data would then be enough for a quorum. They may start over from slot 0 and decide ' +
+      'other values.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

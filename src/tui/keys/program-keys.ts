@@ -180,7 +180,7 @@ function closeInnermost(state: State, facts: RunFacts): Transition {
   if (![eventLog, messages, diagram, slots].every(({ follow }) => follow)) return transitionTo(followAllPanes(state));
   if (state.screen !== 'run') return transitionTo(state);
   if (state.guide?.isLecture === true)
-    return transitionTo(withFooterNotice(state, 'To leave a lecture, press q to quit.', 'info'));
+    return transitionTo(withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'));
   if (diagram.isShown) return transitionTo(withoutDiagram(state));
   const end = facts.kind === 'recorded' ? 'the end' : 'the present';
   const text = `${state.atEvent === null ? '' : `Press E to return to ${end}. `}Press P to go to the home screen.`;

@@ -66,7 +66,7 @@ const mayKillAll: Permission = (state, facts) => {
 /** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
-    ? 'This run was started from the shell, so it cannot be restarted here. Press P for the home screen.'
+    ? 'This run was not opened from the home screen, so you cannot restart it. Press P to open a run from there.'
     : null;
 
 export const openNextDecree: ScreenCommand = {
@@ -266,7 +266,7 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   if (state.screen === 'closing') return { state, commands: [] };
   if (state.guide?.isLecture === true && command.type !== 'quit')
     return {
-      state: withFooterNotice(state, 'To leave a lecture, press q to quit.', 'info'),
+      state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
   // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about

@@ -121,7 +121,7 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label: 'compare both branches of a simulation; press again to switch to the other branch',
+      label: 'compare the original run with the branch that you started with A; press V again to switch between them',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },

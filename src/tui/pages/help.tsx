@@ -80,8 +80,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot is the node that acts, and the arrow is a message that arrived; a digit is the ' +
-      'number of messages',
+      'in the diagram, the dot marks the node that acts. The arrow is a message that arrived, and "3►" stands for ' +
+      '3 such messages',
     hint: 'arrows',
   },
   {
@@ -110,20 +110,23 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
   { keys: '-', text: 'the process has not started yet: the preset starts it later' },
-  {
-    keys: '?',
-    text: 'the node has reported nothing yet; after a role, as in "acceptor?", it does not know its role yet',
-  },
+  { keys: '?', text: 'the node has not reported anything yet' },
+  { keys: 'acceptor?', text: 'the node will be an acceptor, but has not been told its role yet' },
   { keys: 'in, out', text: 'messages that the node received and sent' },
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
-  { keys: 'in 6 s', text: 'the node will send a request within 6 s' },
+  {
+    keys: 'in 6 s',
+    text:
+      'the node waits at most 6 s more, and then sends its next request. A client, for example, asks for a value ' +
+      'to be decided',
+  },
   { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
     text:
-      'this node has told its neighbour that node 10 should win the ring election (see E above). A token is a ' +
-      'message that names a candidate',
+      'before Paxos starts, the nodes elect one node to assign the roles. They pass around "tokens", messages ' +
+      'that each name a candidate. This node has sent a token that names node 10',
   },
   { keys: 'asks 55', text: 'the client asks for the value 55 to be decided' },
   { keys: 'safe', text: 'no property was violated so far' },
@@ -131,15 +134,34 @@ const symbolHelp: readonly HelpLine[] = [
   ...diagramHelp,
   {
     keys: 'known',
-    text: 'column of an atomic broadcast; 40 means that the acceptor knows the decisions of slots 0 to 39',
+    text:
+      'in an atomic broadcast, this column shows how many decisions an acceptor knows without a gap. "40" means ' +
+      'slots 0 to 39',
   },
-  { keys: 'top', text: 'column of an atomic broadcast; 42 means that all votes of the acceptor are in slots below 42' },
-  { keys: 'same order', text: 'a check of a broadcast: all learners print the same values in the same order' },
+  {
+    keys: 'top',
+    text:
+      'in an atomic broadcast, this column shows where the votes of an acceptor end. "42" means that the acceptor ' +
+      'has not voted in slot 42 or any later slot',
+  },
+  {
+    keys: 'same order',
+    text:
+      'the name of a check in an atomic broadcast. It passes if all learners print the same values in the same ' +
+      'order',
+  },
   {
     keys: 'only proposed',
-    text: 'a check of a broadcast: learners print only values that a client submitted, and none twice',
+    text:
+      'the name of a check in an atomic broadcast. It passes if learners print only values that a client ' +
+      'proposed, and print no value twice',
   },
-  { keys: 'all learned', text: 'a check of a broadcast: every live learner printed all that was submitted' },
+  {
+    keys: 'all learned',
+    text:
+      'the name of a check in an atomic broadcast. It passes if every live learner has printed every proposed ' +
+      'value',
+  },
 ];
 
 const commandWordHelp: readonly HelpLine[] = [
@@ -148,10 +170,13 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'lose many messages in a row. With "burst 5% leave 25%", each message has a 5% chance to start a burst, ' +
-      'and a 25% chance to end ("leave") it',
+      'lose many messages in a row. In "burst 5% leave 25%", 5% is the chance per message that a burst starts. ' +
+      'During a burst, 25% is the chance per message that the burst ends',
   },
-  { keys: 'load 100 64b 20%', text: 'each client keeps 100 operations pending; each has 64 bytes, and 20% are reads' },
+  {
+    keys: 'load 100 64b 20%',
+    text: 'each client runs 100 operations at a time, of 64 bytes each; 20% of the operations are reads',
+  },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
   { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
   {

@@ -99,17 +99,19 @@ export function runPage(state: State, facts: RunFacts): Page {
 function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { preset } }: RunFacts): Page['rows'] {
   if (notChecked.length === 0) return [];
   const level = preset?.trace ?? 'steps';
+  const why =
+    'Some properties can be checked only if the replicas run a certain application.' +
+    (level === 'steps' ? '' : ' Others need a more detailed recording. To get one, start with --set trace=steps.');
   return [
     pageRow(
       'checked',
       checked.length === 0
-        ? `no property, because the run records too little (the setting is trace=${level})`
+        ? `nothing was checked. With the setting trace=${level}, the run records too little`
         : checked.join(', '),
     ),
     pageRow(
       'not checked',
-      `${notChecked.join(', ')}. A check is skipped if it needs a more detailed recording ` +
-        '(--set trace=steps), or if it does not apply to the application that the replicas run.',
+      `the ${notChecked.length === 1 ? 'property' : 'properties'} ${notChecked.join(', ')}. ${why}`,
     ),
   ];
 }

@@ -74,8 +74,8 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const value = Number(digits);
   if (digits === undefined) {
     return (
-      `"${word}" is not understood. For example, "load 100 64b 20% c3" makes client c3 keep 100 operations pending. ` +
-      'Each has 64 bytes, and 20% are reads. You may leave out any part. "load off" stops the load.'
+      `"${word}" is not understood. Try "load 100 64b 20% c3". It means 100 operations at a time, 64 bytes each, ` +
+      '20% reads, sent by client c3. You may leave out any part. "load off" stops the load.'
     );
   }
   if (unit === 'b') {

@@ -126,9 +126,9 @@ async function runSearch<Item>(
   }
   const extent =
     direction === 1
-      ? 'went on to the end of the run'
+      ? 'covered all later events of the run'
       : timeline.discarded === 0
-        ? 'went back to the start of the run'
+        ? 'covered all earlier events of the run'
         : `skipped the first ${formatThousands(timeline.discarded)} events, which are no longer in memory`;
   reportNotFound(store, pane, direction, `. The search ${pane === 'diagram' ? 'of the log ' : ''}${extent}`);
 }

@@ -41,7 +41,9 @@ export function parsePlayInput(
   if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
   if (inputLine.purpose === 'propose') {
     if (/ \w+=/.test(text))
-      return requestRejected('Only the first word of a film title may contain "=". Type the title without the "=".');
+      return requestRejected(
+        'The "=" in this film title would be mistaken for an option. Type the title without the "=".',
+      );
     return parsedCommands({
       type: 'play',
       command: `propose ${selectedPlayNodeName(playView, playState)} value=${text}`,

@@ -265,7 +265,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'p',
         hint: 'propose',
         currentHint: ({ playView }) => (playView?.focus === 'friends' ? '' : null),
-        label: 'propose a film as the selected friend',
+        label: 'make the selected friend propose a film',
         effect: plays(askForValue),
         whyUnavailable: mayProposePlayValue,
       },

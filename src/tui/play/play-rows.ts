@@ -357,7 +357,7 @@ export function scenarioStepLines(
   if (scenarioProgress === null) {
     if (playedCommands.length > 1) return [];
     return lines(
-      'You deliver every message yourself. Press p to propose a film as the selected friend, or Tab to switch lists.',
+      'You deliver every message yourself. Press p to make the selected friend propose a film. Tab switches lists.',
       accent,
     );
   }

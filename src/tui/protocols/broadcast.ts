@@ -195,8 +195,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, a quorum of acceptors will be empty. They could then start from ' +
-      'scratch and decide other values.',
+    'if one more acceptor loses its data, the acceptors without data will be enough for a quorum. They could ' +
+      'then start from scratch and decide other values.',
   ),
 ];
 
@@ -205,17 +205,17 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'do not count, since this acceptor is not on the list of members'
+      ? 'this acceptor is not a member, so its votes do not count'
       : member.disk === replica.diskId
-        ? 'count, since this acceptor is on the list of members'
-        : 'do not count, since this acceptor restarted with a new disk';
+        ? 'this acceptor is a member, so its votes count'
+        : 'this acceptor restarted with a new disk, so its votes do not count';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
     pageRow(
-      'votes',
+      'voting',
       configuration === null
-        ? 'do not count until a quorum of acceptors has stored who the members are'
+        ? 'the votes of this acceptor do not count yet. First, a quorum of acceptors must store the list of members'
         : membershipText,
     ),
     ...(configuration === null
@@ -233,10 +233,10 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       replica.decidedBelow === null ? 'not reported yet' : `all decisions below slot ${replica.decidedBelow}`,
     ),
     pageRow(
-      'top slot',
+      'empty slots',
       replica.endSlot === null
         ? 'not reported yet'
-        : `all votes of this acceptor are in slots below ${replica.endSlot}`,
+        : `this acceptor has not voted in slot ${replica.endSlot} or any later slot`,
     ),
   ];
 }

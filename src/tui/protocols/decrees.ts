@@ -125,11 +125,13 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     roleRows: [
       pageRow(
         'role',
-        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (planned; the node has not been told yet)'}`,
+        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (the node itself does not know its role yet)'}`,
       ),
       pageRow(
         'election',
-        node.isLeader ? 'was elected to tell each node its role, before Paxos started' : 'not the winner',
+        node.isLeader
+          ? 'before Paxos starts, the nodes elect one node to assign the roles. This node won'
+          : 'this node was not elected to assign the roles',
       ),
       pageRow('disk', disk),
     ],

@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? `It cannot vote until it rejoins as a new member: type ":members remove ${node.node} add ${node.node}".`
+      ? `It cannot vote until it rejoins as a new member: type ":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,

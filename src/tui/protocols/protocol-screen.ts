@@ -83,7 +83,7 @@ export type NodePageRows = {
   readonly messageCountNote?: string;
 };
 
-export const lostVoteWarning = 'It will not vote in this run again.';
+export const lostVoteWarning = 'After that, it can no longer vote.';
 
 // Requests that several protocols have, each with the sentence that is shown when the request is accepted.
 

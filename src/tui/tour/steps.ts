@@ -118,9 +118,9 @@ export const tourSteps: readonly TourStep[] = [
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
-      'To learn the result, a friend needs a majority: two votes from the same ballot. Votes from different ' +
-      'ballots do not add up. Friends send their votes to themselves, too, and count them only when they ' +
-      'arrive.',
+      'To learn the result, a friend needs two votes (a majority) from the same ballot. Votes from different ' +
+      "ballots do not add up. Even Amy's own vote travels to her as a message, and she counts it only when it " +
+      'arrives.',
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -141,13 +141,13 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in 1.Ben, which is higher: ' +
-      'Ben wins a tie against Amy. Select Cal (press 1, then G) and let him propose (p, then Enter). Let only ' +
-      'Amy and Ben promise. Which film must Cal propose?',
+      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in ballot 1.Ben. Both ballots ' +
+      "are in round 1, but Ben's counts as higher. Select Cal (press 1, then G) and let him propose (p, then " +
+      'Enter). Let only Amy and Ben promise. Which film must Cal propose?',
     explanation:
-      'Barbie, the film with the highest ballot. For all Cal knows, Barbie is already chosen. Alien cannot have ' +
-      'won the lower ballot 1.Amy. Otherwise Ben would have heard of Alien in his phase 1, and would not have ' +
-      'proposed Barbie.',
+      'Cal must propose the film from the highest ballot, Barbie. For all he knows, that film is already chosen. ' +
+      'He can ignore the older film, Alien. Ben asked a majority before proposing Barbie, and nobody in that ' +
+      'majority had voted for Alien.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -182,8 +182,9 @@ export const tourSteps: readonly TourStep[] = [
       'Amy has promised and voted, and is counting the votes for her film. Press X to crash her and r to restart ' +
       'her. Look at her row: what did she forget, and what does she remember?',
     explanation:
-      'She remembers her promise and her own vote, since she wrote them to disk before she sent them. She ' +
-      'forgot only her count of the votes for her film. She can collect votes again in a new ballot.',
+      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. As a ' +
+      'proposer, she was also counting the replies to her proposal. That count is lost, but she can start a new ' +
+      'ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
@@ -268,8 +269,9 @@ export const tourSteps: readonly TourStep[] = [
       'In a log, each slot holds one command, chosen by its own instance of Paxos. The first leader leaves slot ' +
       '0 empty and dies. Press 4 to list the slots and g to go to slot 0. What does the next leader put in it?',
     explanation:
-      'A no-op, a command that does nothing. Replicas execute slots in order, so they cannot pass a gap until ' +
-      'it is filled. Press ] for three more tasks about logs, or P for the home screen.',
+      'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
+      'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
+      'screen.',
     isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
   },
 ];
@@ -336,8 +338,9 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'It is bug 3: a friend promises a high ballot, and then still votes in a lower one. The promise could not ' +
-      'report this later vote. So the high ballot may carry another film, and both films may be chosen.',
+      'It is bug 3: friends break their promises. Suppose Ben promises Cal to reject lower ballots. Then Ben ' +
+      "still votes in Amy's lower ballot, and her film is chosen. Cal does not know of that vote, so his own film " +
+      'may be chosen too.',
   },
 };
 
@@ -385,8 +388,8 @@ export const challenges: readonly TourStep[] = [
       `${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires (press Tab to go to ` +
       'the timers, then Enter).',
     explanation:
-      'No rule was broken, and nothing was chosen. Real systems end such a duel with random waits or a leader. Press ' +
-      'ctrl-s to save your moves as a scenario.',
+      'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
+      'or a leader. Press ctrl-s to save your moves as a scenario.',
     isDone: ({ playState }) =>
       playState !== null &&
       playState.chosenValues.length === 0 &&
@@ -417,9 +420,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica took a higher ballot, ran phase 1 once for all slots, and re-proposed what the promises ' +
-      'reported. So no chosen command is lost. To try another failure, go back in time ({) and start a second ' +
-      'run there (A). V compares the runs.',
+      'Another replica took a higher ballot and ran phase 1 once for all slots. It proposed the reported commands ' +
+      'again, so no chosen command is lost. To try another failure, press "{" to go back in time. Press "A" to ' +
+      'start a second run there, and "V" to compare.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -439,13 +442,13 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It copies the log, but cannot ' +
-      'vote because it forgot its promises. To remove r2 and add it again as a new member, type :members remove ' +
-      '2 add 2',
+      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It copies the log, but cannot vote ' +
+      'because it forgot its promises. So r2 must leave the cluster and join as a new member. Type ":members ' +
+      'remove r2 add r2" to do both.',
     explanation:
-      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. ' +
-      'The new r2 votes only from that slot on. The old r2 has no say there, so its forgotten promises no ' +
-      'longer matter.',
+      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. From ' +
+      'that slot on, r2 votes as a new member. The promises that r2 forgot matter only for earlier slots, and r2 ' +
+      'never votes in those again.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

@@ -55,7 +55,7 @@ test('no other key ends the lecture or changes its current step', () => {
 test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
   expect(press(opened, 'esc', 'esc')).toMatchObject({
     diagram: { isShown: true },
-    notice: { text: 'To leave a lecture, press q to quit.' },
+    notice: { text: 'To leave the lecture, you must quit the program. Press q.' },
   });
 });
 
