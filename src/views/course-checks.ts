@@ -68,7 +68,7 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'learners may print only proposed values; none printed yet'
+        ? 'there is no output yet to compare with the proposed values'
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }

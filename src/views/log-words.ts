@@ -62,9 +62,9 @@ function blockedReasonWords(
   }
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
-  const what =
-    leaving.length === 0 ? 'delays confirming the membership change' : `keeps ${leaving.map(label).join(', ')}`;
-  return `${what} until ${names} ${nodes.length === 1 ? 'has' : 'have'} the log`;
+  if (leaving.length === 0)
+    return `waits for ${names} to catch up: a membership change is done only when enough members have the whole log`;
+  return `waits for ${names} to catch up with the log; until then, ${leaving.map(label).join(', ')} must keep running`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
@@ -96,9 +96,9 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'got no answer from the next node in the ring and sends the election message again',
+  'token-resend': 'got no answer to its message in the leader election and sends it again',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'was elected leader, and again tells the nodes that have not answered which Paxos role each has',
+  'announce-resend': 'is the elected leader and announces the Paxos roles again, since some nodes did not answer',
   'start-query': 'asks whether the leader election is over, since Paxos starts only after it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
@@ -110,7 +110,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'commander-resend': 'is still missing votes and sends its accept again',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'asked the other replicas whether they have a leader, and now stops waiting for answers',
+  'pre-vote-timeout': 'stops waiting for the other replicas to say whether they have a leader',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join',
@@ -162,7 +162,7 @@ export function logEffectWords(
     case 'adopted': {
       const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
       const leads = `leads with ballot ${ballotText(effect.ballot)} from slot ${effect.from} on`;
-      return `${leads}, since ${promises} promised this ballot`;
+      return `${leads}, with promises from ${promises}`;
     }
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `follows ${ballotText(effect.ballot)}`;

@@ -248,7 +248,8 @@ export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFor
 // Texts for refused and ignored messages.
 
 export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
-  if (reason === 'not the disk of that seat') return 'its sender has a new disk and may have forgotten its promises';
+  if (reason === 'not the disk of that seat')
+    return 'the sending node lost its disk and may have forgotten what it promised';
   if (reason !== 'other version') return reason;
   const detail = found === undefined ? '' : ` (${unknownPartWords(found)})`;
   return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;

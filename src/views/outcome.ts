@@ -100,8 +100,7 @@ function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The header has room only for this short warning. The page of an acceptor explains the danger.
-  const noSpare =
-    cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart diskless acceptors';
+  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
   return [
     ...slotOutcome(run),
     { text: `learned ${learned}`, tone: 'accent' },

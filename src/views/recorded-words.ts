@@ -17,7 +17,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
 const membershipProblems: readonly Rewording[] = [
   [
     /^node (\d+) has not asked to join; start it, then ask again$/,
-    'node $1 has not asked the leader to let it join; start that node, then repeat this command',
+    'node $1 has not asked to join yet. Start node $1 (it then asks by itself), and repeat this command',
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
@@ -34,8 +34,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
-    'expected "members" and then one or more of "add NODE", "remove NODE" and "quorums 2+2" ' +
-      '(the quorum size for phase 1, then for phase 2)',
+    'expected a command such as "members add 3" or "members add 3 remove 1". ' +
+      'To set the quorum sizes, write "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
@@ -88,7 +88,7 @@ const stopped = 'so this replica stops; its disk must not be used again';
 const ignoredReasons: readonly Rewording[] = [
   [
     /^an? (prepare|accept) from a node that does not own its ballot$/,
-    'the ballot in this $1 message does not belong to its sender, or the sender is not a proposer',
+    'only the proposer that owns a ballot may send $1 messages for it, and the sender is not that proposer',
   ],
   [
     /^(prepare|accept) (\S+) from a node that does not own this ballot$/,
@@ -110,7 +110,7 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a decision from a node that is neither learner nor proposer$/, 'only learners and proposers may send a decision'],
   [
     /^a decision that contradicts the known one: (.*)$/,
-    'the message reports a different decision, but this node already knows that the decision is $1',
+    'this node knows that the decision is $1, but the message names another value',
   ],
   [
     /^asked to vote, but this node has lost the disk with its promises$/,
@@ -125,9 +125,8 @@ const ignoredReasons: readonly Rewording[] = [
     'this prepare message does not list the acceptors; its sender must be running an older version of paxos-tui',
   ],
   [
-    /^a (role assignment|START) whose lists are not those of this configuration$/,
-    'this $1 message says who the proposers, acceptors and learners are, ' +
-      'but this node was started with other lists',
+    /^a (?:role assignment|START) whose lists are not those of this configuration$/,
+    'the sender and this node disagree about which nodes are the proposers, acceptors and learners',
   ],
   [
     /^this cluster hosts no programs$/,
@@ -137,7 +136,7 @@ const ignoredReasons: readonly Rewording[] = [
     /^(\S+): this cluster has no log$/,
     '$1 messages belong to a replicated log or an atomic broadcast, but this cluster runs single-decree Paxos',
   ],
-  [/^(\S+): this cluster replicates a log$/, '$1 messages are not used in a replicated log'],
+  [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
   [/^the log of another run of this cluster$/, 'the sender has a different log, from another run of this cluster'],
@@ -153,16 +152,20 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: a saved state has not the three fields .*$/,
     'the received snapshot cannot be read: its state should have three parts (app, sessions and ended sessions)',
   ],
+  [
+    /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
+    'the received snapshot cannot be read: its data about client session $1 is incomplete',
+  ],
   [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica cannot join the cluster, since it asked replica $1, which is not a member; ' +
-      'start one of the members, or stop all replicas to begin a new log',
+    'this replica cannot join the cluster yet. Only a member can let it in, and replica $1 is not a member. ' +
+      'Start a replica that is a member. If no member is left, stop all replicas to begin a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
-    'this replica stops, since its log of the slots below $2 differs from that of other replicas (node ids $1); ' +
-      'its disk must not be used again',
+    'this replica stops, because other replicas (node ids $1) have a different log before slot $2. ' +
+      'Do not start this replica with the same disk again',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [

@@ -46,8 +46,9 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
+  const removed = formatList(leaving);
   const advice =
-    leaving.length === 0 ? '' : `; until then, do not stop ${formatList(leaving)}, which the change removes`;
+    leaving.length === 0 ? '' : `. The change removes ${removed}, but ${removed} must keep running until then`;
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
@@ -55,8 +56,14 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
 export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
   `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1, but ${phase2} of them in phase 2`}`;
 
-/** Returns a text such as "restarts (start number 2)". */
-export const restartText = (incarnation: number): string => `restarts (start number ${incarnation})`;
+/** Returns a text such as "1st", "2nd" or "11th". */
+export function formatOrdinal(count: number): string {
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  return `${count}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][count % 10] ?? 'th')}`;
+}
+
+/** Returns a text such as "restarts (its 2nd start)". */
+export const restartText = (incarnation: number): string => `restarts (its ${formatOrdinal(incarnation)} start)`;
 
 /** Returns a text such as "nobody knows it", "Ann and Cay know it" or "all know it". */
 export function knownByText(names: readonly string[], everybody: number): string {
@@ -71,7 +78,10 @@ export function quorumWords(quorum: number, acceptors: number): string {
   if (quorumsIntersect({ phase1: quorum, phase2: quorum }, acceptors)) {
     return `${size}, and any two quorums have a member in common`;
   }
-  return `${size}, which is too few: two quorums might have no member in common, and choose different values`;
+  return (
+    `a quorum needs only ${quorum} of the ${acceptors} votes. ` +
+    'That is too few: two quorums with no member in common could choose different values'
+  );
 }
 
 const shownValuesMax = 3;

@@ -133,7 +133,7 @@ describe('an invalid fault command has an error message', () => {
     [
       'crash a3',
       'Crash at which point? Choose from ' +
-        'before-persist, torn, after-persist (before, during, after the disk write) or before-send.',
+        'before-persist (before a disk write), torn (during it), after-persist (after it) or before-send.',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],

@@ -182,7 +182,7 @@ describe('an operation', () => {
     ['say hello', /^"say" is not an operation of this application \(kv\)/],
     ['members add 9', /^There is no replica 9 in this cluster. Its replicas are 0, 1, 2, 3\.$/],
     ['members remove 0', /^Node 0 is not a member. The members are 1, 2, 3\.$/],
-    ['members grow', /^Expected "members" and then one or more of "add NODE"/],
+    ['members grow', /^Expected a command such as "members add 3" or/],
   ])('%s is refused before it is sent', (text, reason) => {
     expect(proposed(text)).toMatch(reason);
   });

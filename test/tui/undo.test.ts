@@ -30,7 +30,9 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   expect(run.press('U').notice).toBe('Resumed p1, to undo the pause.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
-  expect(run.press('U').notice).toMatch(/^Undone: a4 will crash on the next accept message/);
+  expect(run.press('U').notice).toMatch(
+    /^Undone: a4 will crash halfway through the disk write for the next accept message/,
+  );
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
   expect(inForce(run)).toEqual(['loss 20%']);

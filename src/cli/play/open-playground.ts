@@ -96,7 +96,7 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
     if (line === undefined) return null;
     const record = trace[line.event - 1];
     const isAnswer = record?.kind === 'step' && hasEffect(record, 'respond');
-    const verb = isAnswer ? 'is answered: ' : line.text.startsWith('slot') ? 'learns: ' : '';
+    const verb = isAnswer ? 'is answered: ' : '';
     return `${line.label} ${verb}${line.text}.`;
   };
 }

@@ -119,6 +119,47 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   // As above, these operations and keys are compared without their quotes.
   [/" for "(.*)"(\. The replica answered after|\. This result was wrong when)/, '" for $1 $2'],
   [/(no possible order of the operations on key )"(.*)"( explains the answer)/, '$1$2$3'],
+  [
+    /delays confirming the membership change until (.+) ha(?:s|ve) the log$/,
+    'waits for $1 to catch up: a membership change is done only when enough members have the whole log',
+  ],
+  [
+    /keeps (.+) until (.+) ha(?:s|ve) the log$/,
+    'waits for $2 to catch up with the log; until then, $1 must keep running',
+  ],
+  [/ on, since (.+) promised this ballot$/, ' on, with promises from $1'],
+  [
+    'its sender has a new disk and may have forgotten its promises',
+    'the sending node lost its disk and may have forgotten what it promised',
+  ],
+  [
+    /node (\d+) has not asked the leader to let it join; start that node, then repeat this command/,
+    'node $1 has not asked to join yet. Start node $1 (it then asks by itself), and repeat this command',
+  ],
+  [
+    /expected "members" and then one or more of .* then for phase 2\)/,
+    'expected a command such as "members add 3" or "members add 3 remove 1". ' +
+      'To set the quorum sizes, write "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
+  ],
+  [
+    /the ballot in this (\w+) message does not belong to its sender, or the sender is not a proposer/,
+    'only the proposer that owns a ballot may send $1 messages for it, and the sender is not that proposer',
+  ],
+  [
+    /the message reports a different decision, but this node already knows that the decision is (.*)$/,
+    'this node knows that the decision is $1, but the message names another value',
+  ],
+  [
+    /this (?:role assignment|START) message says who the proposers, .* was started with other lists/,
+    'the sender and this node disagree about which nodes are the proposers, acceptors and learners',
+  ],
+  [/(\S+) messages are not used in a replicated log/, 'a replicated log does not use messages of the type "$1"'],
+  ['is asked to stop its stream of requests', 'stops sending its stream of requests'],
+  ['is asked to send a stream of requests', 'starts sending a stream of requests'],
+  [
+    /(\d+ of the \d+) (?:is|are) a quorum, which is too few: two quorums might have no member in common, and choose/,
+    'a quorum needs only $1 votes. That is too few: two quorums with no member in common could choose',
+  ],
 ];
 
 /** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */

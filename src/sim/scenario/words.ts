@@ -202,9 +202,7 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
     case 'open-decree':
       return `opens decree ${input.decree}`;
     case 'load':
-      return input.workload === null
-        ? 'is asked to stop its stream of requests'
-        : 'is asked to send a stream of requests';
+      return input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests';
     case 'act':
       return 'prints or sends something';
     default:

@@ -170,8 +170,8 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'lose many messages in a row. In "burst 5% leave 25%", 5% is the chance per message that a burst starts. ' +
-      'During a burst, 25% is the chance per message that the burst ends',
+      'lose many messages in a row. In "burst 5% leave 25%", each message has a 5% chance to start a burst, ' +
+      'and a 25% chance to end one. Add "lose 80%" to lose only 80% of the messages in a burst',
   },
   {
     keys: 'load 100 64b 20%',

@@ -220,7 +220,7 @@ function messageAction(
       return `rejects ${ballotText(message.ballot)}: it promised ${ballotText(promised)} to ${whose}`;
     }
     case 'decisions':
-      if (message.proposals.length === 0) return `knows of no decision for slot ${message.first} or later`;
+      if (message.proposals.length === 0) return `says it has no decisions from slot ${message.first} on`;
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
       return `asks for the decisions from slot ${message.from} on`;

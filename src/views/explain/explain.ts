@@ -51,7 +51,8 @@ export function explainClusterRoles(
     ),
   ];
   return [
-    `${voting} vote: ${quorumWords(quorumSize, acceptors.length)}.`,
+    `${voting} ${acceptors.length === 1 ? 'is the only acceptor' : 'are the acceptors'}; ` +
+      `${quorumWords(quorumSize, acceptors.length)}.`,
     `${voting === proposing ? 'Each of them' : proposing} may propose.`,
   ];
 }

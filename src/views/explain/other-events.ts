@@ -80,13 +80,13 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
       if (timer.repeating === 'decision') return [`${self} sends the decision to ${others('decision')} again.`];
       if (timer.repeating === 'prepare') {
         return [
-          `${self} sends the same prepare again to ${others('prepare')}, who did not answer: a ` +
-            'repeated prepare does no harm.',
+          `${self} got no answer from ${others('prepare')}, and sends the prepare message again. ` +
+            'The copy has the same ballot as the original, so it does no harm.',
         ];
       }
       return [
-        `${self} sends the same accept again to ${others('accept')}, who did not answer: ` +
-          'ballot and value are the same, so this does no harm.',
+        `${self} got no answer from ${others('accept')}, and sends the accept message again. ` +
+          'The copy has the same ballot and value as the original, so it does no harm.',
       ];
     case 'decision-resend':
       return [`${self} sends the decision again to ${others('decision')}, who did not acknowledge it.`];
@@ -149,10 +149,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and tells ${who}.`];
   const inquiry = persistsRecord(step.record, 'round')
-    ? [
-        `${self} may have forgotten a decision in the crash, and starts a ballot to find out whether a value was ` +
-          'chosen.',
-      ]
+    ? [`Since the crash, ${self} cannot tell whether a value was chosen. So ${self} starts a ballot to find out.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [

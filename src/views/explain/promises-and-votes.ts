@@ -87,14 +87,17 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = 'None of them has accepted anything, and they now reject lower ballots';
-      return [quorum, `${none}, so no lower ballot can ever get a quorum of votes. That is why ${free}.`];
+      const none = 'None of them has accepted anything, so no lower ballot has chosen a value.';
+      const picks = own === null ? '' : `, and picks ${own}`;
+      return [quorum, `${none} Their promises keep it that way. So ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `None of them reports a value, so ${free}.`];
-    const truth = `${chosenValuesText(statusBefore)} already chosen, but these promises do not show it`;
+    const wanted = own === null ? 'any value' : `the value ${own}`;
+    const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     return [
-      quorum,
-      `None of them reports a value, so ${self} thinks it is safe to propose ${own ?? 'a value'}. ${truth}.`,
+      `A quorum has promised: ${nodeNames(step, promisedBy)}.`,
+      `No promise reports a vote, so ${self} feels free to propose ${wanted}. ` +
+        `But ${chosen} ${chosenValuesText(statusBefore)} already chosen.`,
     ];
   }
   const { proposal, reporter } = highest;
@@ -127,7 +130,8 @@ export function explainAccepted(
   const ballot = step.ballotText(proposal.ballot);
   const told = receiversOf(step.record, 'decision');
   if (statusBefore.hasLearned(record.node)) {
-    const hint = told.length === 0 ? '' : ` ${self} tells ${nodeNames(step, told)}, who may not know it yet.`;
+    const hint =
+      told.length === 0 ? '' : ` The decision may be news to ${nodeNames(step, told)}, so ${self} passes it on.`;
     return [`${self} already ${knownDecisionText(step, record.node)}.${hint}`];
   }
   if (heard.includes(from)) {
@@ -262,8 +266,7 @@ export function explainAccept(
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} relies on that promise to pick a value. A vote cast now would be missing from the promise, ` +
-        `so ${rival} would overlook it.`,
+      `If ${self} voted now, after promising, ${rival} could pick a value without knowing about ${self}'s vote.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -272,8 +275,8 @@ export function explainAccept(
   const despite = isBelow ? `, although ${self} has promised ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
     return [
-      `${self} sends a vote for ${proposal.value} in ballot ${ballot}${despite}.`,
-      `${self} does not store this vote.`,
+      `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
+      `Instead, ${self} sends a vote for ${proposal.value}, without even storing that vote.`,
     ];
   if (!isVote) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write this to disk`;
@@ -319,11 +322,12 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const [other] = others;
     if (other === undefined || chosen !== null)
       return [`${votes} in ${ballot}; a value needs ${quorumSize} to be chosen.`];
-    const already = `${other.value} was already chosen in ${step.ballotText(other.ballot)}`;
+    const already = `${other.value} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     const outlook = isPaxosIntact
-      ? `Too many acceptors have promised a higher ballot, so ${ballot} will never get ${quorumSize} votes`
-      : `If ${ballot} gets ${quorumSize} votes, a second value will be chosen`;
-    return [`${votes} in ${ballot}, but ${already}. ${outlook}.`];
+      ? 'This ballot will never reach a quorum, because too many acceptors have promised a higher ballot. ' +
+        `In fact, ${already}`
+      : `But ${already}. If ${ballot} also reaches a quorum, a second value will be chosen`;
+    return [`${votes} in ballot ${ballot}, and a quorum is ${quorumSize} votes. ${outlook}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {

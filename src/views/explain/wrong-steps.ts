@@ -8,6 +8,7 @@ import type { Message } from '../../paxos/message.js';
 import { chosenValuesText, type StepToExplain, nodeNames, quorumProgressText } from './explanation-words.js';
 import { highestProposalInPromises, type ProposalInPromise } from './voting-status.js';
 import { findSentMessage, hasEffect, persistsRecord } from '../step.js';
+import { formatQuantity } from '../words.js';
 
 /**
  * Explains a step that breaks a rule. Call this before the other explanations, since those assume that nodes follow the
@@ -43,17 +44,11 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   if (voters.length >= statusBefore.quorumSize) return null;
   const self = step.label(record.node);
   const what = `${self} believes that ${value} is chosen in ballot ${step.ballotText(ballot)}`;
-  const heard = `${votesText(step, voters)}: ${quorumProgressText(voters.length, statusBefore)}`;
+  const needed = `"accepted" messages from a quorum (${formatQuantity(statusBefore.quorumSize, 'acceptor')})`;
+  const heard = voters.length === 0 ? 'has received none' : `has heard only from ${nodeNames(step, voters)}`;
   const why =
-    message?.type === 'promise'
-      ? ` ${self} relies on ${step.label(from)}'s promise, but a promise reports only a single vote, not a decision.`
-      : '';
-  return [`${what}, but has ${heard}. That proves nothing.${why}`];
-}
-
-function votesText(step: StepToExplain, voters: readonly NodeId[]): string {
-  if (voters.length === 0) return 'no vote for it';
-  return `only the ${voters.length === 1 ? 'vote' : 'votes'} of ${nodeNames(step, voters)}`;
+    message?.type === 'promise' ? ` ${self} mistakes the vote in ${step.label(from)}'s promise for a decision.` : '';
+  return [`${what}. To know that, ${self} needs ${needed}, but ${heard}.${why}`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -101,11 +96,14 @@ function explainIgnoredPromise(
   if (highest === null || highest.proposal.value === proposal.value) return null;
   const { value, ballot } = highest.proposal;
   const self = step.label(step.record.node);
-  const reported = `${step.label(highest.reporter)} reports a vote for ${value} in ballot ${step.ballotText(ballot)}`;
-  const bound = reports.length > 1 ? ', and nobody reports a higher ballot' : '';
+  const reporter = step.label(highest.reporter);
+  const votedIn = step.ballotText(ballot);
+  const reported =
+    reports.length > 1
+      ? `Of the votes that they report, ${reporter}'s vote for ${value} has the highest ballot (${votedIn})`
+      : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
   return [
-    `${self} has a quorum of promises. ${reported}${bound}. ${value} may already be chosen, so ${self} must ` +
-      'propose it.',
+    `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,
     `Instead, ${self} proposes ${proposal.value}.`,
   ];
 }

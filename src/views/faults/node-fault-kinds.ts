@@ -32,6 +32,7 @@ import {
   type ParseResult,
   unknownTypeText,
 } from './fault-grammar.js';
+import { formatOrdinal } from '../words.js';
 
 /**
  * Parses the words after the verb. Only the parser for `crash` uses `example`: its error message suggests valid
@@ -314,18 +315,15 @@ export const crashCommandArguments = ({ point, on, nth }: Crash, label: string):
 const plannedCrashText = ({ point, on, nth }: Crash): string =>
   `will crash ${crashPointTexts[point](upcomingMessageText(messageName(on), nth))}`;
 
-/** Returns "the next accept message", or a text such as "the 2nd accept message from now". */
+/** Returns "the next accept message", or a text such as "the 2nd upcoming accept message". */
 function upcomingMessageText(name: string, nth: number): string {
-  if (nth === 1) return `the next ${name} message`;
-  const isTeen = Math.floor(nth / 10) % 10 === 1;
-  const suffix = isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][nth % 10] ?? 'th');
-  return `the ${nth}${suffix} ${name} message from now`;
+  return `the ${nth === 1 ? 'next' : `${formatOrdinal(nth)} upcoming`} ${name} message`;
 }
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
-  'before-persist': (which) => `on ${which}, before writing to disk`,
-  'torn-persist': (which) => `on ${which}, halfway through writing to disk`,
-  'after-persist': (which) => `on ${which}, after writing to disk but before replying`,
+  'before-persist': (which) => `before any disk write for ${which}`,
+  'torn-persist': (which) => `halfway through the disk write for ${which}`,
+  'after-persist': (which) => `just before replying to ${which} (the disk write is done)`,
   'before-send': (which) => `before it sends ${which}`,
 };
 
@@ -339,7 +337,7 @@ function parsePlannedCrash(
   if (!node.ok) return node;
   const where = crashPointByWord[point];
   if (where === undefined) {
-    const all = 'before-persist, torn, after-persist (before, during, after the disk write) or before-send';
+    const all = 'before-persist (before a disk write), torn (during it), after-persist (after it) or before-send';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

@@ -36,7 +36,7 @@ export const faultUsage: readonly string[] = [
   'duplicate 20% [FROM -> TO] [of TYPE]',
   'reorder 30% [FROM -> TO] [of TYPE]',
   'cut FROM -> TO | cut NODE (all its links)',
-  'partition NODE NODE | NODE NODE (a | separates groups)',
+  'partition NODE NODE | NODE NODE ("|" separates groups)',
   'hold [TYPE] [FROM -> TO]',
   ...nodeFaultUsage,
 ];
@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'a burst loses 100% of messages; each message may start one (5%) or end it (leave 25%)'
+    ? '5% of messages start a burst of losses; "leave" sets how soon it ends, "lose" how much it loses'
     : '';
 
 /** Defaults for a burst. On average, a burst loses four messages in a row. */

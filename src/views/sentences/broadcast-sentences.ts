@@ -47,7 +47,8 @@ function inputSentence(
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
-  if (role === 'c') return info(`${starts} as a new client, so a value that it submits again is not seen as a repeat`);
+  if (role === 'c')
+    return info(`${starts} and counts as a new client; a value that it submits again may be printed twice`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
@@ -75,9 +76,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text =
-        `knows this run's acceptors (${names}) and their disk ids, which reveal a lost disk; ` +
-        `a quorum is ${quorums.phase2}`;
+      const text = `knows that the acceptors are ${names}, and which disk each one uses; a quorum is ${quorums.phase2}`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

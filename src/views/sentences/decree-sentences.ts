@@ -104,7 +104,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
   const last = new Map<string, string>();
   for (const record of recovered) {
     if (!isSingleDecreeRecord(record)) last.set(record.type, logRecordWords(record, ballotText));
-    else if (record.type === 'round') last.set(record.type, `round ${record.round} as the last one that it used`);
+    else if (record.type === 'round') last.set(record.type, `its last round number (${record.round})`);
     else if (record.type === 'promised') last.set(record.type, `its promise for ballot ${ballotText(record.ballot)}`);
     else {
       const what = record.type === 'accepted' ? 'its vote for' : 'the decision';
@@ -115,7 +115,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`is told its role in Paxos by ${label(message.leader)}, the winner of the election`);
+  return debug(`learns its role (proposer, acceptor or learner) from the elected leader, ${label(message.leader)}`);
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {

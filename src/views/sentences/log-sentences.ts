@@ -9,6 +9,7 @@ import { messageWords, ignoredReasonWords } from '../message-words.js';
 import {
   memberChangeBlockedText,
   memberChangeIncompleteText,
+  formatList,
   formatNodes,
   formatQuantity,
   quorumSizesText,
@@ -87,9 +88,10 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
 const leadsText = (
   { ballot, from, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'from' | 'promises'>,
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
-): string =>
-  `leads with ballot ${ballotText(ballot)} from slot ${from} on, ` +
-  `since ${formatNodes(nodesOfMemberIds(promises), label)} promised this ballot`;
+): string => {
+  const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
+  return `leads with ballot ${ballotText(ballot)} from slot ${from} on, with promises from ${names}`;
+};
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
 
@@ -168,7 +170,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       );
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
-        : `asks ${names} to store the list of acceptors and their disk ids; a changed id will reveal a lost disk`;
+        : `asks ${names} to record who the acceptors are and which disk each uses, to detect a lost disk later`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -212,7 +214,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', since the new members take over only at a later slot';
+    const why = logTracker.lacksRule ? '' : ', to reach the slot at which the new members take over';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -254,7 +256,7 @@ function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly Dec
   return groups;
 }
 
-/** Returns a text such as "slot 7 is decided in 3.r1: c3 put x 1; accepted by r0, r1". */
+/** Returns a text such as "learns that slot 7 is decided in 3.r1: put x 1 (from c3); accepted by r0, r1". */
 function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
   const [first] = group;
   if (first === undefined) return '';
@@ -263,7 +265,7 @@ function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceCo
   const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
   const whose = voters.size === 0 ? '' : `; accepted by ${formatNodes(voters, label)}`;
   const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
-  return `${slots} in ${context.ballotText(ballot)}: ${valuesText(group, context)}${whose}`;
+  return `learns that ${slots} in ${context.ballotText(ballot)}: ${valuesText(group, context)}${whose}`;
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
@@ -287,9 +289,10 @@ function slotValueText(
   return formatBatch(value, ({ session, sequence, operation }) => {
     const client = logTracker.clientOf(session);
     const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
-    const once = logTracker.lacksRule ? '' : '; executed only once';
-    const again = earlier === null ? '' : ` (same command as in slot ${earlier}${once})`;
-    return `${client === null ? '' : `${label(client)} `}${operationText(operation)}${again}`;
+    const text = operationText(operation);
+    if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
+    const once = logTracker.lacksRule ? '' : ', executed only once';
+    return `${text} (a repeat of ${client === null ? 'the' : `${label(client)}'s`} command in slot ${earlier}${once})`;
   });
 }
 
@@ -323,7 +326,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `no longer delays the command "${operation}" to wait for other replicas`
+        ? `hears from enough replicas now, so the command "${operation}" can go ahead`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -417,11 +420,12 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
   const work =
     `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
-    `sent ${sent} and synced its disk ${formatQuantity(syncs, 'time')}`;
+    `sent ${formatQuantity(sent, 'message')} and synced its disk ${formatQuantity(syncs, 'time')}`;
   const harm =
     lost + refused === 0
       ? ''
-      : `; injected faults dropped ${formatQuantity(lost, 'datagram')}, and the node itself refused ${refused}`;
+      : `. Injected faults dropped ${formatQuantity(lost, 'datagram')}, ` +
+        `and the node refused ${formatQuantity(refused, 'incoming datagram')}`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
   return debug(`has ${work} since its start${harm}${operations}`);
 }

@@ -9,14 +9,14 @@ import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../sch
 import { ruleTypeName } from '../message-words.js';
 import { nodeFaultEventSentence } from '../faults/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
-import { formatList, formatNodes, restartText } from '../words.js';
+import { formatList, formatNodes, formatOrdinal, formatQuantity, restartText } from '../words.js';
 import type { ProcessState } from '../node-view.js';
 
 export function processSentence({ event, subjectIncarnation }: ProcessRecord): Sentence {
   if (isNodeFaultEvent(event)) return nodeFaultEventSentence(event);
   switch (event.type) {
     case 'spawned':
-      return debug(`runs as process ${event.pid} (start number ${subjectIncarnation} of this node)`);
+      return debug(`runs as process ${event.pid} (the node's ${formatOrdinal(subjectIncarnation)} start)`);
     case 'ready': {
       // Port 0 stands for a hosted program, which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
@@ -122,10 +122,15 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
   return formatList(does);
 }
 
-const lossBurstText = ({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string =>
-  `has bursts in which it loses ${formatRatio(lossRatio)} of ${what} ` +
-  `(with each message, a burst has a ${formatRatio(enterRatio)} chance to start ` +
-  `and a ${formatRatio(leaveRatio)} chance to end)`;
+function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
+  const length =
+    leaveRatio === 0 ? 'never ends' : `lasts about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
+  const loss = lossRatio === 1 ? '' : `; it loses only ${formatRatio(lossRatio)} of its messages`;
+  return (
+    `loses ${what.replace(/^all /, '')} in bursts ` +
+    `(any message starts a burst with a chance of ${formatRatio(enterRatio)}, and a burst ${length}${loss})`
+  );
+}
 
 // The exit of a process: the node's resulting state, and a text for the screen.
 

@@ -48,7 +48,7 @@ describe('lead', () => {
   test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
-    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1 from slot 0 on, since a1 and a3 promised this ballot');
+    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1 from slot 0 on, with promises from a1 and a3');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });

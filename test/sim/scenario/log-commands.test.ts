@@ -24,14 +24,14 @@ describe('lead', () => {
       'r0 campaigns at 1.r0 from slot 0',
       'r1 follows 1.r0',
       'r2 follows 1.r0',
-      'r0 leads with ballot 1.r0 from slot 0 on, since r0 and r1 promised this ballot',
+      'r0 leads with ballot 1.r0 from slot 0 on, with promises from r0 and r1',
     ]);
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
   test('collects promises only from the named replicas, even if they followed a leader', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
-    expect(said).toContain('r2 leads with ballot 2.r2 from slot 0 on, since r2 and r1 promised this ballot');
+    expect(said).toContain('r2 leads with ballot 2.r2 from slot 0 on, with promises from r2 and r1');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 

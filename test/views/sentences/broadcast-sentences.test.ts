@@ -30,11 +30,11 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
-    /^p\d asks a1, a2, a3 to store the list of acceptors and their disk ids/,
+    /^p\d asks a1, a2, a3 to record who the acceptors are and which disk each uses/,
     /^p\d prepares \d+\.p\d: asks for promises for all slots from 0 on \(phase 1\)$/,
     /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
     new RegExp(
-      /^p\d leads with ballot \d+\.p\d from slot 0 on, since a\d, a\d(, a\d)? promised this ballot; /.source +
+      /^p\d leads with ballot \d+\.p\d from slot 0 on, with promises from a\d(, a\d)? and a\d; /.source +
         'from now on each value needs only phase 2$',
     ),
   ];
@@ -65,7 +65,7 @@ describe('learners', () => {
   });
 
   test('that restart are logged as printing all values again', () => {
-    expect(told).toContain('l1 restarts (start number 2) and prints all values again from the beginning');
+    expect(told).toContain('l1 restarts (its 2nd start) and prints all values again from the beginning');
   });
 });
 

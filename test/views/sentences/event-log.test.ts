@@ -178,18 +178,18 @@ describe('restarts and exits', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts (start number 2); its disk held round 3 as the last one that it used, ' +
+      'a2 restarts (its 2nd start); its disk held its last round number (3), ' +
         'its promise for ballot 1.p0 and its vote for 1.p0 = x',
     );
     script.restarts(a3, []);
-    expect(lastOf(script)).toBe('a3 restarts (start number 2); its disk held nothing yet');
+    expect(lastOf(script)).toBe('a3 restarts (its 2nd start); its disk held nothing yet');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts (start number 2) without its disk: it may have forgotten ' +
+      'a4 restarts (its 2nd start) without its disk: it may have forgotten ' +
         'promises, so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
-    expect(lastOf(script, 'info')).toBe('c6 restarts (start number 2) without its disk');
+    expect(lastOf(script, 'info')).toBe('c6 restarts (its 2nd start) without its disk');
   });
 
   test.each([
@@ -234,8 +234,8 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order; ' +
-        'has bursts in which it loses 100 % of all accept messages ' +
-        '(with each message, a burst has a 5 % chance to start and a 25 % chance to end); ' +
+        'loses accept messages in bursts ' +
+        '(any message starts a burst with a chance of 5 %, and a burst lasts about 4 messages); ' +
         'holds all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
@@ -258,7 +258,7 @@ describe('users, faults and refusals', () => {
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: it is not a valid message',
-      'a2 refuses 900 datagrams, the last one from 127.0.0.1:5000: it is not a valid message',
+      'a2 refuses a datagram from 127.0.0.1:5000: it is not a valid message (the same goes for 899 earlier datagrams)',
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: its sender runs another version ' +
         '(unknown message type 41), so start all nodes with the same version of paxos-tui',
     ]);
@@ -275,8 +275,7 @@ describe('users, faults and refusals', () => {
     expect(logOf(script.records).slice(1)).toEqual([
       'c6 is asked to propose 7 at p1',
       'c6 asks p1 instead of p0, which does not answer',
-      'c6 ignores a message from l5: the message reports a different decision, ' +
-        'but this node already knows that the decision is x',
+      'c6 ignores a message from l5: this node knows that the decision is x, but the message names another value',
       'decree 1 is open: the nodes can now agree on the next value',
       'the pace is slow',
       'look here',

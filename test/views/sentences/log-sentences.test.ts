@@ -69,7 +69,7 @@ test('slots that are decided in one step share a line, with the voters of all', 
     );
     script.hears(r0, sent, ...decides);
   });
-  expect(lines).toContain('r0 slots 0-2 are decided in 1.r0: put k0 v | put k1 v | ...; accepted by r2');
+  expect(lines).toContain('r0 learns that slots 0-2 are decided in 1.r0: put k0 v | put k1 v | ...; accepted by r2');
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
 
@@ -114,7 +114,7 @@ describe('a replica that restarts', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts (start number 2); its disk held its promise for ballot 1.r0, ' +
+      'r1 restarts (its 2nd start); its disk held its promise for ballot 1.r0, ' +
         'its votes up to slot 5 and decisions up to slot 4',
     ]);
   });
@@ -122,7 +122,7 @@ describe('a replica that restarts', () => {
   test('with a different disk is logged as unable to vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts (start number 2) with a different disk: it may have forgotten promises, ' +
+      'r1 restarts (its 2nd start) with a different disk: it may have forgotten promises, ' +
         'so it cannot vote until it is added as a member again',
     ]);
   });
@@ -155,7 +155,7 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1 from slot 4 on, since r1, r2 promised this ballot');
+  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1 from slot 4 on, with promises from r1 and r2');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 applies slots 4-5');
 });
 
