@@ -4,7 +4,6 @@
  * compares version numbers that are the same in all releases of Node 20.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
@@ -94,7 +93,7 @@ function cacheFileOf(name: string): string | null {
 function userCacheFolder(): string {
   const given = process.env.XDG_CACHE_HOME ?? '';
   if (given.startsWith('/')) return given;
-  const home = homedir();
+  const home = process.env.HOME ?? '';
   // Under sudo, the home folder may belong to another user. If root created the cache folder there, the home folder's
   // owner could not write to it.
   if (statSync(home).uid !== process.getuid?.()) throw new Error(`${home} belongs to another user`);
