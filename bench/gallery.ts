@@ -79,12 +79,12 @@ function firstFailing(kills: readonly Kill[]): number | null {
 const page = (rows: ReadonlyMap<string, string>): string => `# How soon each broken version of Paxos is caught
 
 The gallery has broken versions of Paxos, each with one wrong rule. Commands and presets call a broken version a
-*quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` measures how soon random schedules find each
-version, and writes this page. The cluster and the faults of these schedules are chosen so that the wrong rule matters
-(\`src/sim/gallery/bug-setups.ts\`).
+*quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` writes this page. It measures how soon
+random schedules expose the bug in each version. The cluster and the faults of these schedules are chosen so that the
+wrong rule matters (\`src/sim/gallery/bug-setups.ts\`).
 
 - The column *its property* names the safety or progress property that the broken version violates.
-- *Seeds until violated* says how many seeds had to be tried before a run violated this property.
+- *Seeds until violated* says how many seeds had to be tried before a run violated the property in that row.
   *Seeds until disagreement* says how many had to be tried before a run decided two values.
   Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
   The searches begin at the seeds ${beginnings.join(', ')}.
