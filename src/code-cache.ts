@@ -31,9 +31,7 @@ const worthwhileGrowth = 1.1;
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
-  // A cache contains only code that was executed, and headless mode and the dashboard need different code. So each has
-  // its own cache. With a shared one, the mode that did not write it would take 50% longer to start.
-  const cacheFile = cacheFileOf(process.argv.includes('--headless') ? `${name}-headless` : name);
+  const cacheFile = cacheFileOf(`${name}-${startKind(process.argv.slice(2))}`);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
   // The bundle is pure ASCII. Decoding it as UTF-8 would take 10 ms longer.
   const source = readFileSync(file, 'latin1');
@@ -41,6 +39,15 @@ export function runCached(name: string): void {
   const storedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
   if (cacheFile !== null) saveCacheAfterStartup(script, cacheFile, storedBytes);
   script.runInThisContext()(require, pathToFileURL(file).href);
+}
+
+/**
+ * Each kind of start has its own cache, since a cache contains only the code that was executed. With the cache of
+ * `--help`, for example, the home screen would take almost twice as long to appear.
+ */
+function startKind(words: readonly string[]): string {
+  if (words.length === 0) return 'bare';
+  return words.includes('--headless') ? 'headless' : 'other';
 }
 
 /**

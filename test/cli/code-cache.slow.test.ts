@@ -2,7 +2,7 @@
  * The program stores V8's code cache in the user's cache folder and uses it at the next start. It also works without
  * the cache.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -62,10 +62,13 @@ test('a long run that needs much more code than the cache has rewrites it, and a
   expect(keptAtMs()).not.toEqual(before);
 });
 
-test('a headless run gets a cache of its own, whichever command came first', () => {
+test.each([
+  ['a headless run', ['run', '--sim', '--headless']],
+  ['a start without arguments', []],
+])('%s gets a cache of its own, whichever command came first', (_, words) => {
   run();
   const env = { ...process.env, XDG_CACHE_HOME: path.dirname(caches) };
-  execFileSync(process.execPath, [mainPath, 'run', '--sim', '--headless'], { env });
+  spawnSync(process.execPath, [mainPath, ...words], { env });
   expect(readdirSync(caches).filter((name) => name.startsWith('program-'))).toHaveLength(2);
 });
 
