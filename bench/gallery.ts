@@ -84,11 +84,11 @@ random schedules expose the bug in each version. The cluster and the faults of t
 wrong rule matters (\`src/sim/gallery/bug-setups.ts\`).
 
 - The column *its property* names the safety or progress property that the broken version violates.
-- *Seeds until violated* says how many seeds had to be tried before a run violated the property in that row.
-  *Seeds until disagreement* says how many had to be tried before a run decided two values.
+- The column *seeds until violated* says how many seeds had to be tried before a run violated the row's property.
+  The column *seeds until disagreement* says how many had to be tried before a run decided two values.
   Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
   The searches begin at the seeds ${beginnings.join(', ')}.
-- *Shrunk to* is the number of steps that are left when the first failing run is reduced to a short scenario.
+- The first failing run is reduced to a short scenario. The column *shrunk to* says how many steps are left.
   The property that this scenario violates is in parentheses.
 
 ## Single decrees
@@ -99,7 +99,8 @@ ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-This table has no column for disagreement, because most broken versions of the log fail in other ways.
+Most broken versions of the log fail in some other way than by deciding two values for one slot. So this table
+leaves out the column *seeds until disagreement*.
 
 - *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
 - *No scenario* means that the failing schedule cannot be written as a scenario.
