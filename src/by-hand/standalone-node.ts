@@ -201,14 +201,16 @@ async function openHostSocket(
   });
   const socket = await opened.catch((error: unknown) => {
     if (!isStray || !(error instanceof WorkerFailure)) throw error;
-    throw new WorkerFailure(error.code, `${error.message}; ${replicaIdHint(ownIndex ?? 0, hosts, places)}`, {
-      cause: error,
-    });
+    const own = ownIndex ?? 0;
+    const hint =
+      replicaIdHint(own, hosts, places) ??
+      `this host is not in the config file. To move replica ${own} here, first stop it on ${hosts[own]}`;
+    throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places);
+    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'to move it to this host, stop it there first';
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
@@ -219,13 +221,13 @@ async function openHostSocket(
 
 /**
  * Returns advice for a user who starts a replica here although the configuration file puts it on another host. Usually
- * the user has copied that host's command line, so the advice suggests this host's own replica id.
+ * the user has copied that host's command line, so the advice suggests this host's own replica id. Returns null if
+ * the file does not list this host.
  */
-function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string {
+function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string | null {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
-    ? 'you are on a host that the config file does not list. ' +
-        `To move replica ${own} here, first stop it on ${hosts[own]}`
+    ? null
     : `you are on ${hosts[fitting]}, where the config file expects replica ${fitting}. ` +
         `Use --id ${fitting} instead of --id ${own}`;
 }

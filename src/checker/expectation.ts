@@ -92,7 +92,7 @@ export function undecidedReason(
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
-  return { state: 'unknown', text: `the end of the recording is missing; up to that point, ${inTime.text}` };
+  return { state: 'unknown', text: `the recording stops too early. At that point, ${inTime.text}` };
 }
 
 /**
@@ -107,8 +107,7 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
       text: `${chosenProposal.value} is decided, and all ${decidedNodesCount} running learners and clients know it`,
     };
   }
-  const counted = 'counting only the learners and clients that are running';
-  const known = `a decision has reached ${decidedNodesCount} of ${decisionReceiversCount} nodes (${counted})`;
+  const known = `a decision has reached ${decidedNodesCount} of ${decisionReceiversCount} running learners and clients`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
@@ -165,7 +164,8 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  return `${labels} learned ${orderedLineCount} of ${learned}; the rest may be missing, since their clients exited`;
+  const excuse = 'The missing values are not required, because their clients exited before getting an answer';
+  return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
 // For a log, the expectation `answered` means that every operation in the workload of every running client has its

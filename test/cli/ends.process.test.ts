@@ -160,7 +160,7 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the preset's expected outcome could not be checked: the end of the recording is missing; up to that point, a decision has reached 0 of \d+ nodes/m,
+      /^the preset's expected outcome could not be checked: the recording stops too early\. At that point, a decision has reached 0 of \d+ running learners/m,
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);

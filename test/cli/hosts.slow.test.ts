@@ -158,8 +158,7 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; ' +
-        'you are on a host that the config file does not list. To move replica 0 here, first stop it on one\n',
+      'paxos-tui: replica 0 is already running on one; to move it to this host, stop it there first\n',
     );
     expect(await refused(0, 1)).toMatch(
       / it is in use; you are on two, where the config file expects replica 1\. Use --id 1 instead of --id 0\n$/,

@@ -95,7 +95,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       'right',
       ['--acceptors', '1'],
       1,
-      /needs-quorum: l\d learned "\d+" without a quorum\. Fewer than 2 acceptors were running when that value /,
+      /needs-quorum: l\d learned "\d+" without a quorum\. Ever since that value was submitted, fewer than 2 acceptors /,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start to listen for multicast messages within \d+ s/],

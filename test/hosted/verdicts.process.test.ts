@@ -122,7 +122,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T2 read .* aborted \(an aborted read; docs\/hosting\.md explains it as G1a/,
+      /read-committed: transaction T2 read .* aborted \(this is called an aborted read; see docs\/hosting\.md/,
     ],
     [
       'transactions.mjs',

@@ -181,8 +181,8 @@ describe('the three checks', () => {
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
       text:
-        'l1 and l2 learned 2 of 3 submitted values, in the same order; ' +
-        'the rest may be missing, since their clients exited',
+        'l1 and l2 learned 2 of 3 submitted values, in the same order. ' +
+        'The missing values are not required, because their clients exited before getting an answer',
     });
   });
 });

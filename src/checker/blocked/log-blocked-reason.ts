@@ -233,7 +233,8 @@ export class LogBlockedReason {
     const others = waits === undefined ? [] : (this.waitingToBootstrap.get(waits) ?? []);
     if (waits === undefined || others.length === 0) return 'no replica knows yet which replicas belong to the cluster';
     const label = (node: NodeId): string => labelInView(view, node);
-    const sentence = `${label(waits)} cannot form the cluster without ${formatList(others.map(label))}`;
+    const awaited = formatList(others.map(label));
+    const sentence = `the cluster has not started: ${label(waits)} waits to hear from ${awaited}`;
     const isThere = (node: NodeId): boolean => nodes.get(node)?.processState === 'up';
     const apart = others.filter(
       (node) =>

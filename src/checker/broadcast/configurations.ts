@@ -162,7 +162,7 @@ export class ConfigurationChecker {
       return `${sizes}. ${rule}, or else two quorums might not overlap`;
     }
     if (from !== 0)
-      return `it leaves out the slots before slot ${from}. In a broadcast, every configuration must cover all slots`;
+      return `it lets its acceptors vote only from slot ${from} on. In a broadcast, they must vote in all slots`;
     return null;
   }
 

@@ -360,8 +360,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'the checks above found values that are missing or were never proposed';
   const bad =
-    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned ` +
-    `exactly as often as proposed${hasOthers ? `. Also, ${others}` : ''}`;
+    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
+    'more often or less often than proposed';
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }

@@ -155,7 +155,7 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const never = `Fewer than ${this.#quorum} acceptors were running when that value was submitted, and afterwards`;
+      const never = `Ever since that value was submitted, fewer than ${this.#quorum} acceptors have been running`;
       const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

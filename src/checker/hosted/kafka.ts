@@ -69,11 +69,11 @@ export class KafkaChecker implements WorkloadChecker {
     const acknowledged = logs.flatMap((log) => log.acknowledged);
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'acknowledged message')}`;
-    const times = formatQuantity(this.#rewindCount, 'time');
-    const rewound = `Their saved reading position moved back ${times}. This position is called the committed offset`;
+    const occasions = formatQuantity(this.#rewindCount, 'occasion');
+    const rewound = `on ${occasions}, a client's saved reading position (committed offset) moved backwards`;
     this.violations.limits = [
       ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
-      ...(this.#rewindCount === 0 ? [] : [`clients may read some messages twice. ${rewound}`]),
+      ...(this.#rewindCount === 0 ? [] : [`${rewound}, so some messages might be read twice`]),
     ];
   }
 

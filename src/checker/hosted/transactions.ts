@@ -478,7 +478,7 @@ export class TransactionChecker implements WorkloadChecker {
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
           `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, but T2 saw only the ${shown} ` +
-          anomalyReference('an intermediate value', 'G1b');
+          anomalyReference('an intermediate read');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
@@ -527,27 +527,30 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Describes each dependency of a cycle: "T1 read key 3 before T2 wrote it". With `isBackInTime`, `cycle` is a path
+   * Describes each dependency of a cycle, and the order that follows from it. With `isBackInTime`, `cycle` is a path
    * whose last transaction was answered before its first one began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);
     const name = (place: number): string => `T${places.indexOf(place) + 1}`;
     const keys = [...this.#keys.values()];
-    const verb = this.hasLists ? 'appended to' : 'wrote';
+    const ordered = (reason: string, one: string, other: string): string =>
+      `${reason}, so ${one} must come before ${other}`;
     const told = cycle.map(({ from, to, kind, key }) => {
       const where = `key ${keys[key]?.name}`;
       const [one, other] = [name(from), name(to)];
-      if (kind === read) return `${one} ${verb} ${where} before ${other} read it`;
-      if (kind === overwrite) return `${one} read ${where} before ${other} ${verb} it`;
-      if (kind === staleRead)
-        return `${one} missed ${other}'s newer value of ${where}, so ${one} must come before ${other}`;
-      return `${one} ${verb} ${where} before ${other} did`;
+      const written = `${this.hasLists ? 'appended' : 'wrote'} to ${where}`;
+      if (kind === read) return ordered(`${other} saw what ${one} ${written}`, one, other);
+      if (kind === overwrite || kind === staleRead)
+        return ordered(`${one} did not see what ${other} ${written}`, one, other);
+      return ordered(`${one} ${written} first`, one, other);
     });
-    if (isBackInTime)
-      told.push(`${name(cycle.at(-1)?.to ?? 0)} was answered before ${name(cycle[0]?.from ?? 0)} began`);
-    const facts = `${told.join('; ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
-    const sentence = `these transactions cannot be put in any order: ${facts}`;
+    if (isBackInTime) {
+      const [one, other] = [name(cycle.at(-1)?.to ?? 0), name(cycle[0]?.from ?? 0)];
+      told.push(`But ${one} was answered before ${other} began`);
+    }
+    const facts = `${told.join('. ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
+    const sentence = `these transactions cannot be put in any order. ${facts}`;
     const transactions = places.flatMap((place) => this.#transactions[place] ?? []);
     return { model, sentence, transactions, keys: new Set(cycle.flatMap(({ key }) => keys[key] ?? [])) };
   }
@@ -562,17 +565,17 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly, and points to the manual's entry for its label in Adya's classification of anomalies. */
-const anomalyReference = (name: string, code: string): string => `(${name}; docs/hosting.md explains it as ${code})`;
+/** Names an anomaly, and points to the manual, which also gives its label in Adya's classification. */
+const anomalyReference = (name: string): string => `(this is called ${name}; see docs/hosting.md)`;
 
 /** Returns the anomaly's name in Adya's classification of isolation anomalies, in parentheses. */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
-  if (overwrites > 1) return anomalyReference('write skew', 'G2');
-  if (overwrites === 1) return anomalyReference('read skew', 'G-single');
+  if (overwrites > 1) return anomalyReference('write skew');
+  if (overwrites === 1) return anomalyReference('read skew');
   return cycle.some(({ kind }) => kind === read)
-    ? anomalyReference('circular reads', 'G1c')
-    : anomalyReference('dirty write', 'G0');
+    ? anomalyReference('circular reads')
+    : anomalyReference('a dirty write');
 }
 
 type MicroOperation = readonly [kind: string, key: unknown, value: unknown];
@@ -582,6 +585,6 @@ const versionId = ({ number }: KeyHistory, value: string | null): string => `${n
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
   `transaction T2 read ${value} from key ${name}, but T1, which wrote that value, was aborted ` +
-  anomalyReference('an aborted read', 'G1a');
+  anomalyReference('an aborted read');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

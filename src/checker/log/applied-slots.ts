@@ -259,9 +259,7 @@ export class AppliedSlots {
     origin: EvidenceRecord,
   ): void {
     const label = this.violations.label(node);
-    const text =
-      `two logs differ, but should be equal up to slot ${slot}. ` +
-      `One is the log of ${label}, and the other is a log that some node reported earlier`;
+    const text = `the log of ${label} differs from another copy of the log, in slot ${slot} or an earlier slot`;
     const who =
       expectedOrigin === null || expectedOrigin.node === null
         ? 'other nodes'

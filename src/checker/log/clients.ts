@@ -510,8 +510,8 @@ export class ReadsOfKilledReplicas {
     if (wasReadable === null || !isTold) return 'unknown';
     const label = this.violations.label(client);
     const text =
-      `${label} got "${answer.result}" for "${operation}". ` +
-      `This result was wrong when ${label} sent the request, and it stayed wrong`;
+      `${label} got "${answer.result}" for "${operation}", ` +
+      `but the data never matched this answer while ${label} was waiting`;
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +

@@ -52,8 +52,7 @@ const properties = {
     paperLabel: 'R5',
     needsOnlyDecisions: true,
     broadcastSentence:
-      'only members counted towards a quorum; ' +
-      'an acceptor is not a member if it lost its disk or belongs to an earlier run of the cluster',
+      'every quorum consisted of acceptors that belonged to this run of the cluster and had not lost their disks',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered its promise, even after a restart',

@@ -207,9 +207,10 @@ export class SlotRunChecker {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
     if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
+    const label = this.violations.label(node);
     const text =
-      `the recording does not show what ${this.violations.label(node)} did before its restart ` +
-      `(it had already been started ${incarnation} times when the dashboard first saw it)`;
+      `the dashboard connected late, when ${label} had already been started ${incarnation} times. ` +
+      `What ${label} did earlier was not recorded`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

@@ -117,7 +117,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' are up, but the cluster cannot form', ' are running, but the cluster cannot form'],
   [/the leader delays the command "(members [^"]*)"/, '$1'],
   // As above, these operations and keys are compared without their quotes.
-  [/" for "(.*)"(\. The replica answered after|\. This result was wrong when)/, '" for $1 $2'],
+  [/" for "(.*)"(\. The replica answered after|, but the data never matched)/, '" for $1 $2'],
   [/(no possible order of the operations on key )"(.*)"( explains the answer)/, '$1$2$3'],
   [
     /delays confirming the membership change until (.+) ha(?:s|ve) the log$/,

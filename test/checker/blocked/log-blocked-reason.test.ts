@@ -207,7 +207,9 @@ describe('why a log makes no progress', () => {
     script.acts(r0, { type: 'blocked', nodes: [r1, r2] });
     const last = script.records.at(-1);
     if (last === undefined) throw new Error('no records');
-    expect(obstaclesIn([...before, last]).reasonText()).toBe('r0 cannot form the cluster without r1 and r2');
+    expect(obstaclesIn([...before, last]).reasonText()).toBe(
+      'the cluster has not started: r0 waits to hear from r1 and r2',
+    );
   });
 });
 

@@ -31,7 +31,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner repeats a line that it had printed',
     levels: steps,
-    text: 'l1 prints line 1 again; it has already printed 2 lines',
+    text: 'l1 had printed 2 lines, but then went back and repeated line 1',
     breaks: (script) => script.acts(l1, { type: 'chat-log', from: 0, lines: ['7'] }),
   },
   {

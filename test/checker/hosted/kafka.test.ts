@@ -63,8 +63,8 @@ test('counts how often clients found a lower committed offset than before', () =
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
   expect(judge.verdict().limits).toEqual([
-    'clients may read some messages twice. Their saved reading position moved back 1 time. ' +
-      'This position is called the committed offset',
+    "on 1 occasion, a client's saved reading position (committed offset) moved backwards, " +
+      'so some messages might be read twice',
   ]);
 });
 

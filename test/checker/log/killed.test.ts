@@ -98,7 +98,7 @@ describe('records that are lost with a killed process', () => {
   test('a read is a violation if no state of the log since its call gives its answer', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
-    const text = 'c3 got "(none)" for "get a". This result was wrong when c3 sent the request, and it stayed wrong';
+    const text = 'c3 got "(none)" for "get a", but the data never matched this answer while c3 was waiting';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 
