@@ -154,7 +154,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return `${formatQuantity(count, 'learned value')} still ${count === 1 ? 'matches' : 'match'} no submitted value`;
+  return `${formatQuantity(count, 'learned value')} still cannot be traced to any client`;
 }
 
 function allLearnedText(view: ClusterView): string {

@@ -163,15 +163,11 @@ const hostedPropertySentences = {
   'right-sum': 'each final read of the counter returned the sum of all additions',
   linearizability: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
   'unique-offsets': 'no two messages got the same position (offset) in the same log',
-  'nothing-skipped': 'when a client read (polled) a log, no acknowledged message was skipped',
+  'nothing-skipped': 'when a client asked for the messages in a log, the node never skipped an acknowledged message',
   'growing-offsets':
-    'when a client read (polled) a log, the messages came in order, and none was from before the requested position',
-  'committed-offsets':
-    'clients tell the nodes how far they have read a log (the committed offset); ' +
-    'no node later overstated that position',
-  'read-uncommitted':
-    'reading uncommitted data is allowed, but writes kept one order: ' +
-    'if transaction A came before B on one key, A came before B on every key',
+    'nodes returned the messages of a log in order, and none from before the position that the client asked for',
+  'committed-offsets': 'no node claimed that clients had read further in a log than the clients had reported',
+  'read-uncommitted': 'there is one order of the transactions, and every key received its writes in that order',
   'read-committed':
     'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',

@@ -94,7 +94,7 @@ export class Violations {
     if (lost === null) this.addNeverReportedEvent(property, text, first, second);
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
       const steps = `some steps of ${this.label(lost)} are missing from the recording`;
-      this.#unexplained.add(`${steps}, so the following may be a false alarm: ${text}`);
+      this.#unexplained.add(`${text}. This may be a false alarm, since ${steps}`);
     }
   }
 

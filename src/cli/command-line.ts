@@ -158,8 +158,8 @@ function createProgram(version: string): Command {
     .argument('[preset]', "a preset's name, or a file: preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf")
     .option(
       '--headless',
-      'no dashboard: print the log and a verdict. Each preset expects an outcome, such as a decision. ' +
-        'The run stops as soon as that outcome is reached or missed',
+      'no dashboard: print the log and a verdict. ' +
+        'The run ends as soon as it fails or reaches its goal, such as a decision',
     )
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)

@@ -94,10 +94,7 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
   ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
-  [
-    'explore --log --timers 1',
-    'leave out --timers: it is not needed with --log, which acts as if every message could be resent forever',
-  ],
+  ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
     '--quirk unites-runs breaks the atomic broadcast, which this command cannot check; ' +

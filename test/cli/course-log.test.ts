@@ -31,8 +31,8 @@ async function warningsOf(seconds: number, answeredAtS: number | null): Promise<
 
 test('a proposer warns once if no acceptor answers', async () => {
   expect(await warningsOf(60, null)).toEqual([
-    'no acceptor answers the prepare message. ' +
-      'Check that enough acceptors are running, and that they use the same version of paxos-tui',
+    'the acceptors are not answering the prepare message. ' +
+      'Check that enough of them are running, and that they use the same version of paxos-tui',
   ]);
 });
 

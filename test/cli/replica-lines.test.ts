@@ -110,8 +110,8 @@ describe('membership and leadership', () => {
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
-        'The cluster must add replica 0 with the new disk as a new member, and remove replica 0 with the old disk. ' +
-        'To do both, type "members add 0 remove 0" in a client',
+        'To let the replica vote again, type "members add 0 remove 0" in a client. ' +
+        'Here "add 0" means the new disk, and "remove 0" means the old disk',
     );
   });
 
@@ -135,10 +135,10 @@ describe('membership and leadership', () => {
         [{ type: 'leader-changed', ballot: null }],
       ),
     ).toEqual([
-      'campaigns with ballot 1.r0',
+      'this replica campaigns with ballot 1.r0',
       'leads with ballot 1.r0, from slot 0 on',
       'follows replica 1, which leads with ballot 2.r1#2',
-      'has lost contact with the leader',
+      'this replica has lost contact with the leader',
     ]);
   });
 });
@@ -148,7 +148,7 @@ test('a candidate is printed as the leader only after its first heartbeat', () =
   const from = (message: Message): Input => ({ type: 'message', from: nodeId(2), message });
   const follow = { type: 'leader-changed', ballot: ballot(3, 2) } as const;
   expect(lines.formatStep(from({ type: 'slot-prepare', ballot: ballot(3, 2), from: slot(0) }), [follow])).toEqual([
-    'sends a promise to replica 2, which campaigns with ballot 3.r2',
+    'replica 2 campaigns with ballot 3.r2, and this replica sends it a promise',
   ]);
   const heartbeat = from({ type: 'heartbeat', ballot: ballot(3, 2), nonce: 1, decided: slot(0) });
   expect(lines.formatStep(heartbeat, [])).toEqual(['follows replica 2, which leads with ballot 3.r2']);

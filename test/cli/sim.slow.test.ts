@@ -209,7 +209,7 @@ describe('seeds on many machines', () => {
     const other = await run('sim', 'run2', ...seeds, '--report', file('whole.json'));
     expect(other).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('cannot add to the existing report, since it '),
+      stderr: expect.stringContaining('this file already holds a report written by '),
     });
   });
 

@@ -211,8 +211,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `${label} sent a promise for ballot ${violations.ballotText(ballot)} without its votes for the slots below ` +
-      `${compactedBelow}. That is allowed only if a snapshot covers those slots, but ${label} has no such snapshot`;
+      `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
+      `${compactedBelow}. It has no snapshot that replaces all those votes`;
     const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -100,8 +100,8 @@ async function openSession(
     return {
       ok: false,
       reason:
-        `another dashboard (process ${pid}) already watches this cluster, so your dashboard must get its data ` +
-        `from that one. But the connection failed: ${attachment.reason}`,
+        `cannot connect to the dashboard that already watches this cluster (process ${pid}): ${attachment.reason}. ` +
+        'Close that dashboard and try again',
     };
   }
   const again = await startStandaloneSession(preset, hand, pid);
@@ -109,8 +109,7 @@ async function openSession(
   const reason =
     'reason' in again
       ? again.reason
-      : `another dashboard (process ${again.otherDashboard.pid}) has just begun to watch this cluster; ` +
-        'run this command again to connect to that dashboard';
+      : `another dashboard (process ${again.otherDashboard.pid}) was starting at the same time as yours. Try again`;
   return { ok: false, reason };
 }
 

@@ -6,29 +6,32 @@ import type { ReplicaOptions } from './replica.js';
 import type { RunOptions } from '../run-options.js';
 
 const helpText = `
-The config file has one line per replica, such as "localhost 10000". The first
-line is replica 0. Start all replicas with the same file and app, each in its
-own terminal. Then start a client:
+Starting a cluster:
+  1. Write a config file with one line per replica, such as "localhost 10000".
+     The first line is replica 0.
+  2. Start each replica in its own terminal, with the same config file:
+       paxos-tui replica --id 0 --config config.txt
+  3. Start a client:
+       paxos-tui client --config config.txt
 
-  paxos-tui client --config config.txt
+Choosing an app:
+  --app <app>  the app to run (default: chat), or a file with your own state
+               machine. All replicas must run the same app.
+  In the chat, clients send messages, and the replicas agree on their order.
 
-If you kill a replica, start it again with the same command: it reads its
-promises from its disk.
+Files that replica 0 writes:
+  logs/learner0.txt  the chat messages
+  disks/replica0/    its promises and votes
+  With "--log-dir out/logs", these become out/logs/... and out/disks/...
 
-The default app is a chat: clients send messages, and the replicas agree on
-their order. Replica N writes them to learnerN.txt in the --log-dir folder.
+Restarting a replica:
+  Run the same command again. The replica reads its promises from its disk.
 
-With several hosts, give each host an address that all other hosts can reach.
-All replicas and clients need the same key file:
-
-  paxos-tui key cluster.key
-
-General options that also apply:
-  --app <app>  the app that the replicas run (default: chat), or a file with
-               your own state machine
+Using several hosts:
+  In the config file, use addresses that all hosts can reach. Create a key file
+  with "paxos-tui key cluster.key", and give it to all replicas and clients.
 
 Examples:
-  paxos-tui replica --id 0 --config config.txt --f 1
   paxos-tui replica --id 1 --config config.txt --loss 5%
   paxos-tui replica --id 2 --config config.txt --app kv --storage disks/2
   paxos-tui replica --id 0 --config hosts.txt --key cluster.key
@@ -53,8 +56,7 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
     .option(
       '--storage <folder>',
-      'folder where the replica saves its promises and votes (default: disks/replicaN, next to the --log-dir ' +
-        'folder). Use "--storage memory" to keep them only in memory',
+      'folder where the replica saves its promises and votes, or "memory" for no disk (default: disks/replicaN)',
     )
     .addOption(new Option('--replica_id <n>').argParser(parseCount).hideHelp())
     .addOption(new Option('--config_path <file>').hideHelp())

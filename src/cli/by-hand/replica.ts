@@ -161,8 +161,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
-  `The cluster must add replica ${id} with the new disk as a new member, and remove replica ${id} with the old disk. ` +
-  `To do both, type "members add ${id} remove ${id}" in a client`;
+  `To let the replica vote again, type "members add ${id} remove ${id}" in a client. ` +
+  `Here "add ${id}" means the new disk, and "remove ${id}" means the old disk`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -172,8 +172,8 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. The replica may have lost promises that it made, so it must not vote with this disk. ` +
-        `Run "${move}" and start the replica again. It then has a new disk, but cannot vote yet. ${rejoinAdvice(id)}`
+        `${message}. The disk is damaged, and promises may be lost. ` +
+        `Run "${move}", then restart the replica to get a new disk. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':
@@ -262,11 +262,11 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         waitedFor = '';
         return [membersLine(effect.configuration, input.type === 'boot' || !isVotingMember(effect.configuration))];
       case 'scout':
-        return [`campaigns with ballot ${formatLogBallot(effect.ballot)}`];
+        return [`this replica campaigns with ballot ${formatLogBallot(effect.ballot)}`];
       case 'adopted':
         return [`leads with ballot ${formatLogBallot(effect.ballot)}, from slot ${effect.from} on`];
       case 'leader-changed': {
-        if (effect.ballot === null) return ['has lost contact with the leader'];
+        if (effect.ballot === null) return ['this replica has lost contact with the leader'];
         const leader = nodeOfMemberId(effect.ballot.node);
         if (leader === self) return [];
         candidate = isPrepareInput(input) ? effect.ballot : null;
@@ -354,7 +354,8 @@ function summarizeRecovery(effects: readonly Effect[], lines: readonly string[])
 const leaderLine = (ballot: Ballot): string =>
   `follows replica ${nodeOfMemberId(ballot.node)}, which leads with ballot ${formatLogBallot(ballot)}`;
 const candidateLine = (ballot: Ballot): string =>
-  `sends a promise to replica ${nodeOfMemberId(ballot.node)}, which campaigns with ballot ${formatLogBallot(ballot)}`;
+  `replica ${nodeOfMemberId(ballot.node)} campaigns with ballot ${formatLogBallot(ballot)}, ` +
+  'and this replica sends it a promise';
 
 const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;

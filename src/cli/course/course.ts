@@ -201,8 +201,8 @@ const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string
 const replyTimeoutMs = 10_000;
 
 const noAnswerText = (role: string, request?: string): string =>
-  `no ${role} answers${request === undefined ? '' : ` ${request}`}. ` +
-  `Check that enough ${role}s are running, and that they use the same version of paxos-tui`;
+  `the ${role}s are not answering${request === undefined ? '' : ` ${request}`}. ` +
+  'Check that enough of them are running, and that they use the same version of paxos-tui';
 
 /**
  * The replies that each request expects. A node resends these requests until it gets a reply, and warns its user if
@@ -247,7 +247,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
   const once = (sentence: string): void => {
     if (told.has(sentence) || told.size >= warningsMax) return;
     told.add(sentence);
-    warn(told.size < warningsMax ? sentence : `${sentence}; further warnings are not logged`);
+    warn(told.size < warningsMax ? sentence : `${sentence}. No more warnings will be printed`);
   };
   const label = (node: NodeId): string => labelOf(configuration, node);
   const ballotText = ballotFormatterOf(configuration);

@@ -102,7 +102,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lessons.map(({ name, title, teaches }) => ({
       section: 'Learn' as const,
-      group: 'real clusters, to run in this order',
+      group: 'real clusters (start at the top)',
       name,
       title,
       teaches: [teaches],

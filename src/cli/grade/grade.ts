@@ -271,7 +271,7 @@ function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attem
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
     `other software kept this machine busy for ${busy} of ${all} s. ` +
-    `That may be why the test failed (${attempt.reason})`;
+    `That may have caused this problem: ${attempt.reason}`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -14,33 +14,37 @@ import { exitWithUsageError, printNotice } from '../say.js';
 
 const helpText = `
 Writing a program:
-The program is started once for each node. It reads messages from standard input
-and writes messages to standard output, one JSON object per line:
+  Each node runs one copy of your program. The program reads messages from
+  standard input and writes messages to standard output. Each message is one
+  line of JSON:
 
   {"src": "c1", "dest": "n1", "body": {"type": "echo", "msg_id": 1, "echo": 2}}
 
-It must flush its output after each line. Standard error is for its log. The
-first message is {"type": "init", "node_id": "n1", "node_ids": [...]}; the
-program answers it with init_ok.
+  - Flush the output after each line.
+  - Write your log to standard error.
+  - The first message that arrives is "init". Answer it with "init_ok".
+      {"type": "init", "node_id": "n1", "node_ids": [...]}
 
-Nodes can also send requests to these built-in services:
+Services that your program can send requests to:
   lin-kv   a linearizable key-value store
   seq-kv   a sequentially consistent key-value store
   lww-kv   a key-value store in which the last write wins
   lin-tso  a source of increasing timestamps
 
-During a run:
-Latency and loss apply between nodes, not between a node and its clients. Each
-node runs in its own folder, and its files survive a restart.
+Faults:
+  Latency and loss affect messages between nodes, but not those of clients.
+  Each node has its own folder. Files there are kept when the node restarts.
 
-Without a dashboard only warnings and the verdict are printed. --log-level info
-also prints the logs of the nodes. A recording always includes these logs.
+Output without a dashboard:
+  Only warnings and the verdict are printed. To see the logs of the nodes, add
+  "--log-level info". A recording always includes these logs.
 
-Testing a course project:
---course runs a project from a university course on atomic broadcast. Its folder
-must contain acceptor.sh, proposer.sh, learner.sh and client.sh, or src/main.py
-(2025 edition). The programs are started as in the course's test harness.
-Latency, loss and cut links then apply between any two programs.
+Testing a project from the university course on atomic broadcast:
+  Give --course a folder that contains one of the following:
+  - the four scripts acceptor.sh, proposer.sh, learner.sh and client.sh
+  - src/main.py, for the 2025 edition of the course
+  The programs are started as in the course's own tests. Latency, loss and cut
+  links affect all programs, including the clients.
 
 Examples:
   paxos-tui host --course ./MyPaxos
@@ -49,7 +53,8 @@ Examples:
   paxos-tui host --bin node -w broadcast --latency 100 -- my-node.js
 
 Exit codes:
-  0 all properties hold, and the nodes answer   1 a property is violated
+  0 all properties hold, and the nodes answer
+  1 a property is violated
   2 bad usage, or the program does not exist
   3 a node did not start, exited by itself or stopped answering
   4 the verdict is unknown

@@ -20,6 +20,9 @@ saved to a file. Replay it after each change to your program:
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
+Reducing a schedule takes extra time: up to 60 s, or up to --time-limit if that
+is longer.
+
 Each node runs in its own folder, and its files survive a kill. If your program
 keeps its state only in memory, a kill erases it, so try --faults loss first.
 
@@ -45,13 +48,7 @@ export function addHuntCommand(
     )
     .option('--node-count <n>', 'number of nodes', parseNodeCount, 3)
     .addOption(createConsistencyOption())
-    .option(
-      '--time-limit <seconds>',
-      'how long to search for a failing run. If hunt finds one, it gets this much time again ' +
-        '(but never less than 60 s) to remove needless steps from the run',
-      parseSeconds,
-      60,
-    )
+    .option('--time-limit <seconds>', 'how long to search for a failing run', parseSeconds, 60)
     .addOption(
       new Option('--faults <names>', 'faults to try: "loss", "kill", "loss,kill" or "none"')
         .argParser(parseFaults)

@@ -6,16 +6,17 @@ import type { RunOptions } from '../run-options.js';
 import { exitWithUsageError } from '../say.js';
 
 const helpText = `
-Each answer rests on one or more rules of Paxos. You can watch a run that
-follows the rules, and the same run with one of them broken.
+Each question comes with an answer and an example run. You can also watch that
+run fail when the nodes break a rule of Paxos.
 
 Examples:
-  paxos-tui ask                          list all questions
-  paxos-tui ask may a restarted proposer reuse its ballot
-  paxos-tui ask 2                        show the second question step by step
-  paxos-tui ask 2 --without-rule         the same run with its rule broken
-  paxos-tui ask 45 --without-rule 3      break the third rule of answer 45
+  paxos-tui ask                        list all questions
+  paxos-tui ask partition              search for the word "partition"
+  paxos-tui ask 45                     show question 45 and its example run
+  paxos-tui ask 45 --without-rule      the same run with a rule broken
+  paxos-tui ask 45 --without-rule 3    the same run with rule 3 broken
 
+Some answers depend on several rules. These are numbered from 1.
 With --headless the answers are printed.
 `;
 
@@ -26,8 +27,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'with a question number: show what goes wrong if the nodes break a rule of Paxos that the answer relies on. ' +
-        'If the answer has several rules, "--without-rule 2" breaks the second (default: the first)',
+      'show what goes wrong if the nodes break a rule of Paxos, as in "ask 45 --without-rule" (default: rule 1)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

@@ -145,7 +145,7 @@ export async function openQuestion(
     },
   };
   const next = !isBroken
-    ? 'Then press ] to see the run fail when nodes break a Paxos rule.'
+    ? 'At the end, press ] to replay the run with one Paxos rule broken.'
     : `Then press ] ${isLast ? 'for the next question' : 'to break another rule'}.`;
   const where =
     openingStepCount <= setUpStepCount
@@ -153,7 +153,7 @@ export async function openQuestion(
       : 'The run below is paused just before the key moment.';
   const opening = isBroken
     ? `${brokenVersionOf(rule.bug).sentence} Press Space until the run goes wrong. ${next}`
-    : `${answer} ${where} Press Space to continue. ${next}`;
+    : `${answer} ${where} Press Space to step forward. ${next}`;
   if (isPlayable(script)) {
     const playground = createPlayground({ title: `Question ${number}`, script, createMachine });
     while (playground.state().playedCommands.length < openingStepCount) playground.playNextStep();

@@ -77,8 +77,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     const name = options.loss === true ? '--loss' : '--duplicate';
     return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
-  if (options.timers !== undefined)
-    return 'leave out --timers: it is not needed with --log, which acts as if every message could be resent forever';
+  // The search of a log needs no retransmission timers: it acts as if every message could be resent forever.
+  if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [
     ['--proposers', proposers, Math.min(leaders, acceptors)],

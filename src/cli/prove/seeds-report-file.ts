@@ -167,21 +167,21 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another name` };
   const difference = continueProblem(read.report, empty);
   if (difference === null) return read;
-  const reason = `--report ${file}: this run cannot add to the existing report, since ${difference}`;
+  const reason = `--report ${file}: this file already holds a report ${difference}`;
   return { ok: false, reason: `${reason}; choose another file name` };
 }
 
-/** Returns why a run cannot continue an earlier report, or null. */
+/** Returns why a run cannot continue an earlier report, or null. The text follows the words "a report". */
 function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   const difference = mergeProblem(one, other);
   if (difference !== null || (one.first === other.first && one.last === other.last)) return difference;
-  return `it is for the seeds ${one.first}..${one.last}, not ${other.first}..${other.last}`;
+  return `for the seeds ${one.first}..${one.last}, not ${other.first}..${other.last}`;
 }
 
-/** Returns why two reports cannot be added up, or null. */
+/** Returns why two reports cannot be added up, or null. The text describes `one`, after the words "a report". */
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
-  if (one.command !== other.command) return `it was written by "${one.command}", not "${other.command}"`;
-  return one.core === other.core ? null : 'it was written by another version of paxos-tui';
+  if (one.command !== other.command) return `written by "${one.command}", not "${other.command}"`;
+  return one.core === other.core ? null : 'written by another version of paxos-tui';
 }
 
 /** Writes the file completely or not at all. Returns why it could not be written, or null. */

@@ -32,8 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates ${outcome.property}, but --shrink cannot shorten this run. ` +
-        'The first step is to turn the run into a scenario (a script of commands). ' +
-        'That scenario did not reproduce the violation',
+        'When --shrink replayed the run as a scenario, the violation did not occur again',
     );
     return exitCodes.propertyViolated;
   }
@@ -88,11 +87,11 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'the scenario may contain several decrees (instances of Paxos). ' +
-        'Replaying just one decree did not reproduce the violation',
+      'the scenario is not limited to one decree (one instance of Paxos), ' +
+        'because the violation did not occur with one decree alone',
     );
   if (keptPart === 'election')
-    notes.push('the scenario includes the leader election. A replay without the election showed no violation');
+    notes.push('the scenario includes the leader election, because the violation did not occur without it');
   if (!isMinimal) notes.push('the search hit its limit, so a shorter scenario may exist');
   return notes;
 }

@@ -21,7 +21,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 
 /** Expected reasons for an unknown verdict, when all records of a vote or submission were lost with killed nodes. */
 const isLost =
-  /the recording does not show|may have voted in steps that are missing|so the following may be a false alarm/;
+  /the recording does not show|may have voted in steps that are missing|This may be a false alarm, since some steps/;
 
 test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', () => {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

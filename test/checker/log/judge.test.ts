@@ -370,8 +370,8 @@ const cases: readonly Case[] = [
     rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
-      'r1 sent a promise for ballot 2.r1 without its votes for the slots below 1. ' +
-      'That is allowed only if a snapshot covers those slots, but r1 has no such snapshot',
+      'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
+      'It has no snapshot that replaces all those votes',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
