@@ -304,8 +304,8 @@ class CourseSession {
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
-      "Start every process with the config file's path as an argument. " +
-      "The course's test scripts use that path to find the processes to stop";
+      "The course's test scripts stop only processes that have the config file's path as an argument. " +
+      'Pass that path to every process';
     this.#run.note('warning', `${name} leaves processes behind: ${truncateText(first, 80)}${more}. ${why}`);
   }
 
@@ -493,8 +493,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost. To forward them, paxos-tui must share ` +
-          `${node.name}'s port, but that failed. Install Perl, or upgrade Node.js to version 22.12 or later`,
+        `messages from ${node.name} to other ${node.role} are lost. ` +
+          'To deliver them, paxos-tui needs either Perl or Node.js 22.12 or later. Install one of the two',
       );
     }
     if (event.type === 'overflow') {

@@ -199,11 +199,14 @@ export class HostedRun {
     this.note('info', `${withdrawnWarningPrefix}${warning}`);
   }
 
-  /** Finishes the part of the run that the checker judges. `how` says why, and is used to begin a sentence. */
+  /**
+   * Finishes the part of the run that the checker judges. From then on, it is no error if a program exits. `how` says
+   * why the run is finished, and is used to begin a sentence.
+   */
   finish(how: string): void {
     const atMs = this.nowMs();
     this.endReason = how;
-    this.note('info', `${how}. The test is over, so exiting is no longer an error`);
+    this.note('info', `${how}. The test is over`);
     this.#resolveFinished(atMs);
   }
 

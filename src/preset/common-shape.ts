@@ -84,8 +84,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of the run with --headless, which shows no dashboard. Give it the same value as "pace" if faults ' +
-        'are planned for fixed times. Otherwise they may hit other steps of Paxos than they do in the dashboard.',
+      'Speed of the run with --headless, which shows no dashboard. If you plan faults for fixed times, ' +
+        'choose the same speed as in "pace". At a different speed, a fault may hit a different step of Paxos.',
     ),
     'full',
   ),

@@ -89,8 +89,8 @@ const clientShape = v.pipe(
     times: v.optional(
       describe(
         wholeNumberShape(1, operationsMax),
-        'How many times the client sends the operations that you list under "lanes". ' +
-          'With times: 2, the operation "put A $number" is sent as "put A 1" and later as "put A 2".',
+        'How many times the client sends its operations. You can use $number as a counter: ' +
+          '"put A $number" is sent first as "put A 1", then as "put A 2", and so on.',
       ),
     ),
     pause: v.optional(
@@ -117,9 +117,8 @@ const quorumSizeShape = (phase: 1 | 2) =>
   );
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
-const quorumsMessage = expectedMessage(
-  'the quorum sizes of phase 1 and phase 2, written as 4+2 or {phase1: 4, phase2: 2}',
-);
+const quorumsMessage = (issue: { readonly input: unknown }): string =>
+  `${expectedMessage('two quorum sizes')(issue)}. For example, write {phase1: 4, phase2: 2} or its short form "4+2"`;
 
 /** The shape of the quorum sizes in a membership command, such as `4+2`. */
 const quorumsTextShape = v.pipe(

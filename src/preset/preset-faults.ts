@@ -43,7 +43,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
 ) {
   const text = v.pipe(
     v.string(),
-    v.description(`${about} Write it as in a command of the dashboard, for example "${example}".`),
+    v.description(`${about} Example: "${example}".`),
     v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as ${example}`)),
     v.transform(parse),
     shape,
@@ -93,8 +93,8 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 };
 
 const lossBurstShape = sectionShape({
-  enter: ratioShape('Probability per message that a burst of losses begins: 0.05 or 5%.'),
-  leave: ratioShape('Probability per message that a burst of losses ends.'),
+  enter: ratioShape('Probability that the next message starts a burst of losses: 0.05 or 5%.'),
+  leave: ratioShape('Probability that the next message ends a burst of losses.'),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
 
@@ -138,8 +138,8 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'Crashes a node while it handles a message. Give the node, how far the node gets, and the type of the message. ' +
-      'With "before-persist", the node receives the message, but crashes before writing to its disk.',
+    'Crashes a node while it handles a message. Give the node, the moment of the crash, and the message type. ' +
+      'The moment "before-persist" is just before the node writes to its disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -275,7 +275,9 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   node: v.optional(naming.nodeShape('With "loss": only messages to and from this node are affected.')),
   partition: v.optional(partitionShape(naming, 'Messages between these groups of nodes are lost.')),
   heal: v.optional(trueShape('Ends the partition.')),
-  cut: v.optional(linkShape(naming, 'All messages in this direction are lost.')),
+  cut: v.optional(
+    linkShape(naming, 'All messages from one node to another are lost. The opposite direction is not affected.'),
+  ),
   mend: v.optional(linkShape(naming, 'Repairs a cut link.')),
   crash: v.optional(crashShape(naming)),
   lie: v.optional(
@@ -283,8 +285,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Ends the fault "lie", in which the disk of this node only pretends to save data. ' +
-        'The disk now really saves that data, unless the node has lost it in a crash.',
+      'Ends the fault "lie", so the disk of this node works correctly again. ' +
+        'Writes that were already lost in a crash stay lost. All other writes are now safe.',
     ),
   ),
 });

@@ -118,7 +118,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^acceptor (\d+) does not vote, as the configuration lists a different disk$/,
-    'this acceptor (id $1) no longer has its original disk, so it may have forgotten promises and must not vote',
+    'acceptor $1 has lost its original disk. It may have forgotten promises, so it must not vote',
   ],
   [
     /^a prepare without a configuration: its proposer runs an earlier version$/,

@@ -110,9 +110,7 @@ describe('the exit of one process does not affect the others', () => {
     first?.kill('SIGKILL');
     await first?.exit;
     const again = course.start('acceptor', 1);
-    await again.says(
-      /^acceptor 1: ignoring a message from p\d: this acceptor \(id 1\) no longer has its original disk, .* not vote/m,
-    );
+    await again.says(/^acceptor 1: ignoring a message from p\d: acceptor 1 has lost its original disk\. .* not vote/m);
     client.write('2\n');
     await learner.lines(2);
     expect(learner.out()).toBe('1\n2\n');

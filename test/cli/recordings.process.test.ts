@@ -167,7 +167,7 @@ describe('export', () => {
     const large = recording('large', records);
     const { code, stderr } = await runHere('export', large, '--as', 'mermaid');
     expect(code).toBe(2);
-    const [, from, to] = /messages; the mermaid format can hold at most .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
+    const [, from, to] = /messages, but the limit for mermaid is .* --from (\S+) --to (\S+),/.exec(stderr) ?? [];
     const narrowed = await runHere('export', large, '--as', 'mermaid', '--from', from ?? '', '--to', to ?? '');
     expect(narrowed).toMatchObject({ code: 0, stdout: expect.stringContaining('proposes') });
   });
@@ -181,7 +181,7 @@ test('a text that is too long for Mermaid is refused with a time window that fit
     records.map((line) => JSON.parse(long(line))),
   );
   const { code, stderr } = await runHere('export', file, '--as', 'mermaid');
-  expect(stderr).toMatch(/\d+ characters; Mermaid accepts at most 50000; export a smaller part/);
+  expect(stderr).toMatch(/\d+ characters, but Mermaid accepts at most 50000\. Export a smaller part/);
   expect(code).toBe(2);
   const [, from = '', to = ''] = /--from (\S+) --to (\S+),/.exec(stderr) ?? [];
   const { stdout } = await runHere('export', file, '--as', 'mermaid', '--from', from, '--to', to);

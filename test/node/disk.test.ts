@@ -9,7 +9,7 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedSince = 'is damaged or missing. A crash cannot be the cause, because that write had already finished (';
+const damagedText = 'is damaged or missing. ';
 
 let folder: string;
 let file: string;
@@ -167,7 +167,7 @@ describe('damage before the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedSince}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedText}`);
     }
   });
 
@@ -176,7 +176,7 @@ describe('damage before the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: the data of write number 1 ${damagedSince}more data was written after it)`,
+      `${file}: offset ${first}: the data of write number 1 ${damagedText}The damage is in the middle of the file`,
     );
   });
 
@@ -185,15 +185,15 @@ describe('damage before the last batch', () => {
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
     const missing =
-      `offset ${first}: the data of write number 1 ${damagedSince}` +
-      `the file continues with an intact write, number 2, at offset ${first})`;
+      `offset ${first}: the data of write number 1 ${damagedText}` +
+      `The next intact write is number 2, at offset ${first}`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
     const foreign =
-      `offset ${identity}: the data of write number 0 ${damagedSince}` +
-      `the file continues with an intact write, number 0, at offset ${identity})`;
+      `offset ${identity}: the data of write number 0 ${damagedText}` +
+      `The next intact write is number 0, at offset ${identity}`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -213,7 +213,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = `${damagedSince}it had been synced to disk)`;
+  const durable = `${damagedText}This data had been saved earlier`;
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
@@ -224,7 +224,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedSince}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedText}`);
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));

@@ -101,9 +101,9 @@ describe('a worker with a disk', () => {
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
       `${file}: offset 32: the data of write number 0 is damaged or missing. ` +
-        'A crash cannot be the cause, because that write had already finished (more data was written after it). ' +
-        'The node may have lost promises, so it can only be restarted with an empty disk ' +
-        '(type ":wipe a1" in the dashboard)\n',
+        'The damage is in the middle of the file. ' +
+        'The node may have lost promises, so it must not use this disk. ' +
+        'To restart the node with an empty disk, type ":wipe a1" in the dashboard\n',
     );
   });
 

@@ -35,8 +35,8 @@ const conf = ['clients', 'proposers', 'acceptors', 'learners']
   .map((role, at) => `${role} 239.0.0.1 ${5000 + at}\n`)
   .join('');
 const libPaxosWords =
-  'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for LibPaxos, another system; ' +
-  'paxos-tui needs a config.txt with a line such as "localhost 8800" for each replica';
+  'paxos.conf:2: "replica 0 127.0.0.1 8800" is a LibPaxos setting, which paxos-tui cannot read. ' +
+  'Instead of this file, use a config.txt with one line per replica, such as "localhost 8800"';
 
 describe('a file that is loaded as a preset', () => {
   test.each([
@@ -70,7 +70,7 @@ describe('a file that is loaded as a preset', () => {
       /^mine.py: this is a program, not a description of a cluster; .* with "paxos-tui host --bin .*mine.py -w echo"$/,
     ],
     ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* "paxos-tui play"$/],
-    ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system; /],
+    ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system\. /],
     ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another system/],
     [
       'paxos.conf',

@@ -131,8 +131,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'malformed quorums',
     { f: 1, log: { quorums: 'all' } },
-    'log.quorums: expected the quorum sizes of phase 1 and phase 2, ' +
-      'written as 4+2 or {phase1: 4, phase2: 2}, found "all"',
+    'log.quorums: expected two quorum sizes, found "all". ' +
+      'For example, write {phase1: 4, phase2: 2} or its short form "4+2"',
   ],
   [
     'a quorum larger than the cluster',

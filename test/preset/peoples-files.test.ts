@@ -310,8 +310,7 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'a count twice',
     'ACCEPTORS 1',
     'PROPOSERS 1',
-    ':2: an earlier line already gives the number of PROPOSERS. ' +
-      'This line should give the number of ACCEPTORS, as in "ACCEPTORS 3"',
+    ':2: PROPOSERS appears a second time. Replace this line with one such as "ACCEPTORS 3"',
   ],
   [
     'a count that is no number',

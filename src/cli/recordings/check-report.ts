@@ -146,7 +146,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
         ? coreMismatchText
         : 'Another version of paxos-tui wrote the recording, which may explain the difference'),
     ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? ['(this version of paxos-tui cannot take this step)']).map((line) => `  + ${line}`),
+    ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];
 }
 

@@ -44,11 +44,13 @@ paxos-tui adds two checks of its own:
   - No file ends in the middle of a line.
 
 If too few acceptors ran to form a quorum (see --acceptors), the learners' files
-must be empty. Check 3 then fails, but this does not affect the exit code.
+must be empty. Check 3 is then expected to fail.
 
 Exit codes:
-  0 every property holds   1 a property is violated, or a check failed
-  2 bad usage or input     4 unknown: records are missing
+  0 every property holds
+  1 a property is violated, or a check failed that was expected to pass
+  2 bad usage or input
+  4 unknown: records are missing
   5 a replay of the run differs from the recording, although the same version
     of paxos-tui recorded it
 `;

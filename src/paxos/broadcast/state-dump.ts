@@ -127,13 +127,10 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
-      `it must still propose the values that acceptors had accepted earlier for ${proposalsToAdopt.size} slots`,
+      `in ${proposalsToAdopt.size} slots, it has not yet proposed the value that acceptors reported in phase 1`,
     ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
-    [
-      queue.characterCount !== 0,
-      `its queue of values to propose is not empty (${queue.characterCount} characters are left in it)`,
-    ],
+    [queue.characterCount !== 0, `the size of its value queue should be 0, but is ${queue.characterCount}`],
     [
       queue.texts.length > queue.textsHead,
       `${queue.texts.length - queue.textsHead} messages with values from clients are still in its queue`,

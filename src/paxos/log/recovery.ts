@@ -145,7 +145,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
           [
             leader.queue.characterCount !== 0,
-            `its queue of commands to propose is not empty (${leader.queue.characterCount} characters are left in it)`,
+            `the size of its command queue should be 0, but is ${leader.queue.characterCount}`,
           ],
           [
             leader.queue.commandTexts.length > 0,

@@ -66,17 +66,20 @@ function unsupportedFileReason(file: string, text: string): string | null {
   const replica = libPaxosConfigPattern.exec(text);
   if (replica !== null) {
     const place = fileAndLine(file, text.slice(0, replica.index).split('\n').length);
-    const instead = `paxos-tui needs a config.txt with a line such as "localhost ${replica[1]}" for each replica`;
-    return `${place}: "${replica[0].trim()}" is a setting for LibPaxos, another system; ${instead}`;
+    const instead = useConfigAdvice(`localhost ${replica[1]}`);
+    return `${place}: "${replica[0].trim()}" is a LibPaxos setting, which paxos-tui cannot read. ${instead}`;
   }
   const setting = otherPaxosConfigPattern.exec(text);
   if (setting !== null && !isPaxosConf(text)) {
     const place = fileAndLine(file, text.slice(0, setting.index).split('\n').length);
-    const instead = 'paxos-tui needs a config.txt with a line such as "localhost 10000" for each replica';
-    return `${place}: "${setting[0].trim()}" is a setting for another system; ${instead}`;
+    const instead = useConfigAdvice('localhost 10000');
+    return `${place}: "${setting[0].trim()}" is a setting for another system. ${instead}`;
   }
   return unsupportedProgramReason(file, text) ?? unsupportedCourseScriptReason(file, text);
 }
+
+const useConfigAdvice = (exampleLine: string): string =>
+  `Instead of this file, use a config.txt with one line per replica, such as "${exampleLine}"`;
 
 /**
  * Matches the lines in which other systems list their nodes: `acceptor.1=localhost`, `acceptor 0 00:24:81:b4:1c:49`.

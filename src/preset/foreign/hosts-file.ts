@@ -87,11 +87,7 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
-  if (counts.has(role))
-    return (
-      `an earlier line already gives the number of ${role}. ` +
-      `This line should give the number of ${next}, as in "${next} 3"`
-    );
+  if (counts.has(role)) return `${role} appears a second time. Replace this line with one such as "${next} 3"`;
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected a line such as "${role} 3", found "${words.join(' ')}"`;
