@@ -243,7 +243,7 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
     'a change of leader while some proposals were still waiting to be executed',
   ],
   ['a hole filled with a no-op', 'a gap in the log that was filled with a no-op'],
-  ['a promise of some slots only', 'a promise from an acceptor that had already discarded some of the requested slots'],
+  ['a promise of some slots only', 'an acceptor that was asked in phase 1 about slots that it had already discarded'],
   ['a decision told with a heartbeat', 'a node that learned a decision from a heartbeat'],
   ['a missed decision fetched', 'a node that fetched a decision that it had missed'],
   ['slots forgotten', 'an acceptor that discarded old slots after a snapshot'],

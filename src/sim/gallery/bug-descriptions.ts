@@ -45,8 +45,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'accept-respects-promise',
     'When an acceptor accepts a proposal, it does not raise its promise to that ballot. So a proposal with a ' +
       'lower ballot can still overwrite the accepted value.',
-    'The database ScyllaDB had this bug in its Paxos-based transactions: a node accepted a proposal without ' +
-      'comparing it with the proposals that it had accepted before (issue 6139, 2020).',
+    'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
+      'accepting a higher one (issue 6139, 2020).',
   ),
   'promise-omits-accepted': describeBug(
     'safe-at',
@@ -207,8 +207,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'wiped-member-votes': describeLogBug(
     'membership',
-    'A replica whose disk was wiped has forgotten its promises. But the others know it only by its number, take ' +
-      'it for the same member, and still count its votes.',
+    'A replica loses its disk, and so forgets its promises. It should no longer vote, but the other replicas still ' +
+      'count its votes.',
   ),
   'snapshot-lowers-promise': describeLogBug(
     'promise-monotone',
@@ -216,9 +216,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'After a restart, an acceptor wrongly reports that it has discarded some decided slots. So a new leader ' +
-      'proposes nothing for these slots, and waits to be told their values. If the only replica that knows the ' +
-      'values crashes, the leader waits forever.',
+    'After a restart, an acceptor wrongly reports that it has only a snapshot of some slots. A new leader then waits ' +
+      'for that snapshot instead of proposing in those slots. If the acceptor crashes, the leader may wait forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -247,15 +246,14 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, and then learns that y was decided there in a higher ballot. The leader ' +
-      'should step down. Instead it announces "this slot is decided", without naming the value. So a follower that ' +
-      'accepted x executes x, not y.',
+    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader learns of this ' +
+      'and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and assumes that x won.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, but y is decided there in a higher ballot. The leader receives a ' +
-      'snapshot that covers the slot, and should step down. Instead it announces "this slot is decided", without ' +
-      'naming the value. So a follower that accepted x executes x, not y.',
+    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader catches up from ' +
+      'a snapshot and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and ' +
+      'assumes that x won.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -332,8 +330,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A learner trusts the first list of acceptors that it receives, even one left over from an earlier run of ' +
-      'the cluster. It then ignores the votes of the real acceptors.',
+      'A learner must ask which acceptors belong to the cluster. Here, it mistakes a delayed message from an old ' +
+      'cluster for the answer. So it listens to the wrong acceptors and ignores the real votes.',
     known: null,
   },
   'unites-runs': {
@@ -346,9 +344,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'An acceptor has stored a new list of acceptors, but that list never took effect. After a restart, the ' +
-      'acceptor wrongly treats that list as the current one. So it refuses proposers that use the correct list. ' +
-      'They may then get too few promises to become the leader.',
+      'A proposer tries to change the list of acceptors, but fails. After a restart, one acceptor wrongly believes ' +
+      'that the change succeeded. It then refuses valid prepare messages, so the cluster may be unable to elect a ' +
+      'leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -362,9 +360,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Acceptors tell a new leader "this slot is decided", without the value. So the leader proposes nothing for ' +
-      'the slot. But the acceptors have not written the decision to disk, and forget it when they restart. Then no ' +
-      'node knows which value was decided.',
+      'Acceptors tell a new leader that a slot is decided, so the leader skips that slot. But they have saved only ' +
+      'their votes to disk, not the decision. If they restart, nobody can tell the learners which value won.',
     known: null,
   },
   'counts-twins-promises': {
@@ -377,9 +374,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer needs an unused ballot, so it asks the acceptors which ballots they have promised. But ' +
-      'it ignores any acceptor that it does not know as a member. If only that acceptor reports the ballot from ' +
-      'before the restart, the proposer uses the same ballot again.',
+      'A restarted proposer must pick a ballot above all those that the acceptors report. Here, it ignores the ' +
+      'report of a newly added acceptor. So it may reuse a ballot from before its restart.',
     known: null,
   },
   'counts-votes-without-digest': {

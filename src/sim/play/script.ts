@@ -82,7 +82,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^cluster friends=(\S+).*$/, (friends = '') => `${formatList(friends.split(','))} begin.`],
   [/^cluster (.*)$/, (settings = '') => `${nodeCountsIn(settings) || 'The nodes'} start.`],
   [/^lead (\S+)$/, (node) => `${node} becomes the leader.`],
-  [/^lead (\S+) with (.+)$/, (node, voters) => `${node} becomes the leader with promises from ${voters}.`],
+  [/^lead (\S+) with (.+)$/, (node, voters) => `${node} becomes the leader with the help of ${voters}.`],
   [/^campaign (\S+) with (.+)$/, (node, voters) => `${node} tries to become the leader; its messages reach ${voters}.`],
   [/^propose (\S+) value=(.+?) to=(\S+)$/, (client, value, node) => `${client} asks ${node} for "${value}".`],
   [/^propose (\S+) value=(.+)$/, (client, value) => `${client} asks for "${value}".`],

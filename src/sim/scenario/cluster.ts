@@ -21,10 +21,8 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N or storage=memory|disk. ' +
-  'You can also start a node later (late=a3) or run a broken version (quirk=forgets-promise). ' +
-  'To crash a2 before it sends its first promise, write "crash=a2:before-send:promise:1". ' +
-  'For a replicated log, write "cluster replicas=3". For an atomic broadcast, write "cluster broadcast"';
+  'expected proposers=N, acceptors=N, learners=N or clients=N. For other settings, see docs/scenarios.md';
+const crashUsage = 'to crash a2 before it sends its first promise, write "crash=a2:before-send:promise:1"';
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
@@ -64,7 +62,7 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
   if (!seated.ok) return seated;
   const plans = crashPlanTexts.map((text) => parseCrash(text, seated.value));
   const odd = plans.indexOf(null);
-  if (odd >= 0) return { ok: false, reason: invalidSettingReason(`crash=${crashPlanTexts[odd]}`, clusterUsage) };
+  if (odd >= 0) return { ok: false, reason: invalidSettingReason(`crash=${crashPlanTexts[odd]}`, crashUsage) };
   const known = plans.filter((plan): plan is CrashPlan => plan !== null);
   const preset = clusterPreset(seated.value, storage, known, quirks);
   const nodes = new Map(allNodes(seated.value).map((node) => [labelOf(seated.value, node), node]));
@@ -83,11 +81,7 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
 const lateStartEventOf = (node: NodeId): Preset['events'][number] => ({ atMs: 0, action: { type: 'start', node } });
 
 function parseClusterLayout(words: readonly string[]): ParseResult<ClusterLayout> {
-  if (isBroadcastCluster(words)) {
-    const configuration = parseBroadcastLayout(words);
-    if (configuration !== null) return { ok: true, value: configuration };
-    return { ok: false, reason: invalidSettingReason(words.join(' '), broadcastClusterUsage) };
-  }
+  if (isBroadcastCluster(words)) return parseBroadcastLayout(words);
   if (isLogCluster(words)) return parseReplicas(words);
   const read = parseClusterOptions(words);
   if (!read.ok) return read;
@@ -296,12 +290,6 @@ const isLogOptionName = (name: string): name is keyof LogClusterOptions => Objec
 
 const isBroadcastCluster = (words: readonly string[]): boolean => words.includes('broadcast');
 
-const broadcastClusterUsage =
-  `expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to ${idsPerGroup - 1}). ` +
-  'You can also limit the slots in progress (window=N) and the values per slot (batch=N). ' +
-  'To start with 3 acceptors and allow up to 5, write "acceptors=3 acceptors-max=5". ' +
-  'The second number must not be smaller than the first';
-
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };
 /** An interval so long that no snapshot is ever taken: the acceptors of a broadcast compact nothing. */
@@ -320,24 +308,31 @@ type BroadcastClusterOptions = typeof defaultBroadcastOptions;
 
 /**
  * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1. A slot has
- * one value. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors. Returns null for an
- * unknown word.
+ * one value. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors.
  */
-function parseBroadcastLayout(words: readonly string[]): ClusterLayout | null {
+function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayout> {
+  const invalid = (text: string, usage: string): ParseError => ({
+    ok: false,
+    reason: invalidSettingReason(text, usage),
+  });
   const draft: BroadcastClusterOptions = { ...defaultBroadcastOptions };
   for (const word of words) {
     if (word === 'broadcast') continue;
     const [name = '', value = ''] = word.split('=');
-    if (!isBroadcastOptionName(name) || !/^[1-9]\d{0,4}$/.test(value)) return null;
+    if (!isBroadcastOptionName(name)) return invalid(word, clusterUsage);
+    if (!/^[1-9]\d{0,4}$/.test(value)) return invalid(word, `expected a small positive number, as in "${name}=3"`);
     draft[name] = Number(value);
   }
   const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];
   const isCrowded = groupNames.some((group) => draft[group] >= idsPerGroup) || acceptorsMax >= idsPerGroup;
-  if (isCrowded || acceptorsMax < draft.acceptors) return null;
+  if (isCrowded) return invalid(words.join(' '), `each role can have at most ${idsPerGroup - 1} nodes`);
+  if (acceptorsMax < draft.acceptors) {
+    return invalid(words.join(' '), `acceptors-max must be at least ${draft.acceptors}, the number of acceptors`);
+  }
   const seats = (group: GroupName): NodeId[] =>
     Array.from({ length: draft[group] }, (_, index) => nodeInGroup(group, index + 1));
   const acceptors = seats('acceptors');
-  return {
+  const layout: ClusterLayout = {
     proposers: seats('proposers'),
     acceptors,
     learners: seats('learners'),
@@ -359,6 +354,7 @@ function parseBroadcastLayout(words: readonly string[]): ClusterLayout | null {
       acceptorsMax,
     },
   };
+  return { ok: true, value: layout };
 }
 
 const isBroadcastOptionName = (name: string): name is keyof BroadcastClusterOptions =>

@@ -60,8 +60,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () =>
-        'you cannot use the command "found" in a replicated log. It sets up the cluster of an atomic broadcast',
+      bootstrap: () => 'this command works only in an atomic broadcast, not in a replicated log',
       campaign,
       becomeLeader,
     }),
@@ -203,7 +202,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not form the cluster: fewer than a quorum of acceptors confirmed its members`;
+    : `${cluster.label(candidate)} could not form the cluster: fewer than a quorum of acceptors agreed to join`;
 }
 
 /**

@@ -5,7 +5,6 @@ import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import type { Datagram } from '../process.js';
 import {
-  broadcastMessageExamples,
   logMessageSyntaxes,
   messageSyntaxes,
   parseBroadcastMessage,
@@ -123,7 +122,7 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   },
   broadcast: {
     parse: parseBroadcastMessage,
-    expected: `a message like one of these: ${broadcastMessageExamples.join(', ')}`,
+    expected: 'a message such as "accept 1.p1 slot 0: no-op". For the other messages, see docs/scenarios.md',
     parseSender: parseSenderWithDisk,
   },
 };

@@ -137,25 +137,12 @@ const parseSlot = (text: string): Slot => Number(text) as Slot;
 
 // Messages of an atomic broadcast.
 
-/**
- * One example of each message of a broadcast. The syntax differs from that of a replicated log in three ways: a prepare
- * also names a configuration, `status` is added, and `accepted` and `join` are missing.
- */
-export const broadcastMessageExamples = [
-  '"prepare 1.p1 from slot 0 under configuration 0 of a1 a2 a3" (a configuration is a list of acceptors)',
-  '"accept 1.p1 slot 0: no-op"',
-  '"rejected 1.p1 promised 2.p1"',
-  '"heartbeat 1.p1 decided to 3" (the first 3 slots are decided)',
-  '"decisions 1.p1 slot 0: no-op"',
-  '"catch-up from slot 0"',
-  '"status configuration 0 of a1 a2 a3 in force" (the sender uses this list of acceptors)',
-] as const;
-
 type NodesByName = ReadonlyMap<string, NodeId>;
 
 /**
  * Parses a message of a broadcast. Ballots are written with the proposer's label, as in 1.p2. Returns null if the text
- * follows none of the forms in `broadcastMessageExamples`.
+ * follows none of the forms in docs/scenarios.md. The syntax differs from that of a replicated log in three ways: a
+ * prepare also names a configuration, `status` is added, and `accepted` and `join` are missing.
  */
 export function parseBroadcastMessage(words: string, nodes: NodesByName): Message | null {
   const [, told] = /^status configuration (.+) in force$/.exec(words) ?? [];

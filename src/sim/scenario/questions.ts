@@ -116,7 +116,7 @@ export function playQuestion(
     { ...wrong, played: wrong.played.slice(0, failure.commandCount) },
     decisiveEvent,
     isBrokenAsWritten ? 'after the events' : 'none',
-    `This step breaks the rule: ${rule}`,
+    `This step breaks the following rule: ${rule}`,
   );
   const { steps, closingComment } = withoutRule.script;
   return {
@@ -124,7 +124,7 @@ export function playQuestion(
       right,
       decisiveEvent,
       isBrokenAsWritten ? 'none' : 'with the events',
-      `This step follows the rule: ${rule}`,
+      `This step obeys the following rule: ${rule}`,
     ),
     withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
   };

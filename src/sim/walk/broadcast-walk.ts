@@ -65,12 +65,12 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
         !isToFew || message.type !== 'acceptor-probe' || message.configuration === null || few.includes(to);
       walk.deliverAll({ isDelivered: isHeard });
     }
-    const cutOff = far.length === 0 ? '' : `. It cannot reach ${processNamesOf(far)}`;
+    const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. If it sends out its list, ${receivers} can receive the list` : '';
+    const reached = isToFew ? `, but its choice can reach ${receivers}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
-    walk.stepDescriptions.push(`${start}${node.name} tries to make a list of the running acceptors${cutOff}${reached}`);
+    walk.stepDescriptions.push(`${cutOff}${start}${node.name} tries to choose which acceptors may vote${reached}`);
   }
 }
 
@@ -389,8 +389,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} asks which acceptors are up. ` +
-      `At first only ${behind.name} answers, and it does not know that the cluster has added ${processNamesOf(late)}`,
+    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} looks for acceptors. ` +
+      `At first it reaches only ${behind.name}, which still has the old list`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');

@@ -101,9 +101,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} is cut off from ${processNamesOf(far)}, ` +
-      `so it can ask only ${processNamesOf(strangers)} for missed decisions. ` +
-      `But the log there is an old one, from before ${processNamesOf(members)} lost their disks`,
+    `${behind.name} is cut off from the other members. It can get missed decisions only from ` +
+      `${processNamesOf(strangers)}, which still ${strangers.length === 1 ? 'has' : 'have'} the old log`,
   );
   return true;
 }
@@ -279,10 +278,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} asks ${next.name} for missed decisions, but the request is delayed. ` +
-      `Then ${node.name} restarts and begins phase 1, but the promises are delayed too. ` +
-      `Meanwhile, ${next.name} becomes the leader. ` +
-      `In the end, ${node.name} receives the decisions first, and then the promises`,
+    `${node.name} restarts and begins phase 1. While ${node.name} waits for promises, ` +
+      `${next.name} becomes the leader and sends its decisions to ${node.name}. The promises arrive only after that`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

@@ -11,7 +11,7 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 test.each([
   ['cluster replicas=3 clients=1 app=kv', '3 replicas and 1 client start.'],
-  ['quietly lead r1 with r2', 'r1 becomes the leader with promises from r2.'],
+  ['quietly lead r1 with r2', 'r1 becomes the leader with the help of r2.'],
   ['propose c3 value=put a 1', 'c3 asks for "put a 1".'],
   ['quietly propose c4 value=get a to=r1', 'c4 asks r1 for "get a".'],
   ['quietly deliver all client-request', 'All client-request messages arrive. r1 leads.'],

@@ -168,17 +168,18 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
     expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is not a valid message');
   }
   expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain(
-    'is not a valid message; expected a message like one of these: "prepare 1.p1',
+    'is not a valid message; expected a message such as "accept 1.p1 slot 0: no-op"',
   );
 });
 
 test.each([
-  ['cluster broadcast replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N (each from 1 to 19)'],
-  ['cluster broadcast acceptors=3 acceptors-max=2', 'expected proposers=N,'],
-  ['cluster broadcast proposers=20', 'expected proposers=N,'],
-])('%s is refused', (line, reason) => {
-  const start = `"${line.slice('cluster '.length)}" is not valid for a cluster; ${reason}`;
-  expect(failure(line).startsWith(start)).toBe(true);
+  ['replicas=3', 'replicas=3', 'expected proposers=N, acceptors=N, learners=N or clients=N.'],
+  ['window=0', 'window=0', 'expected a small positive number, as in "window=3"'],
+  ['acceptors=3 acceptors-max=2', 'broadcast acceptors=3 acceptors-max=2', 'acceptors-max must be at least 3,'],
+  ['proposers=20', 'broadcast proposers=20', 'each role can have at most 19 nodes'],
+])('cluster broadcast %s is refused', (settings, quoted, reason) => {
+  const start = `"${quoted}" is not valid for a cluster; ${reason}`;
+  expect(failure(`cluster broadcast ${settings}`).startsWith(start)).toBe(true);
 });
 
 describe('wait', () => {
@@ -203,10 +204,10 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 could not form the cluster: fewer than a quorum of acceptors confirmed its members',
+    'p1 could not form the cluster: fewer than a quorum of acceptors agreed to join',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
-    'you cannot use the command "found" in a replicated log. It sets up the cluster of an atomic broadcast',
+    'this command works only in an atomic broadcast, not in a replicated log',
   );
 });
 

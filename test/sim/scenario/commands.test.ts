@@ -289,16 +289,16 @@ describe('an invalid command fails with its line number', () => {
     [
       'cluster observers=5',
       '"observers=5" is not valid for a cluster; expected proposers=N, ' +
-        'acceptors=N, learners=N, clients=N, friends=NAMES',
+        'acceptors=N, learners=N or clients=N. For other settings, see docs/scenarios.md',
     ],
     ['cluster friends=5', 'expected names of up to 12 letters after "friends=", found "5"'],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
     [
       'cluster friends=Amy crash=Ben:before-send:promise:1',
-      '"crash=Ben:before-send:promise:1" is not valid for a cluster; expected proposers=N,',
+      '"crash=Ben:before-send:promise:1" is not valid for a cluster; to crash a2 before it sends',
     ],
-    ['cluster crash=a2:now:promise:1', '"crash=a2:now:promise:1" is not valid for a cluster; expected proposers=N,'],
+    ['cluster crash=a2:now:promise:1', '"crash=a2:now:promise:1" is not valid for a cluster; to crash a2 before'],
   ])('%s', (command, reason) => {
     const { line, reason: told } = failure(command);
     expect(line).toBe(3);

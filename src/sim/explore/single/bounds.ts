@@ -63,10 +63,10 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     some(acceptors, 'acceptor'),
     some(learners, 'learner'),
     `ballots up to round ${rounds}`,
-    duplicates === 'any' ? 'messages may arrive any number of times' : some(duplicates, 'duplicate'),
+    duplicates === 'any' ? 'unlimited duplicates' : some(duplicates, 'duplicate'),
     crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
     repetitions,
-    `messages may be lost${loss ? ' (each loss is a step of its own)' : ''}`,
+    `messages may be lost${loss ? ' (each loss counts as a step)' : ''}`,
   ].join(', ');
 }
 
