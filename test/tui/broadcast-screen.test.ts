@@ -122,8 +122,8 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
-    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* may start over/);
-    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* may start over/);
+    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could be decided again/);
+    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* could be decided again/);
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {

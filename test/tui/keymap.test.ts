@@ -70,7 +70,7 @@ describe('the table of keys', () => {
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
     ['propose', /^propose a /],
-    ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers a message/],
+    ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers the selected message/],
     ['deliver all', /^deliver all (?:held|messages of this type)/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],

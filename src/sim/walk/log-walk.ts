@@ -236,7 +236,7 @@ function decideOnStoppingReplicas(
   const names = processNamesOf(gone);
   const detail = isTold
     ? `but cannot reach ${names}. Afterwards, ${names} ${gone.length > 1 ? 'ask' : 'asks'} for the missed decisions`
-    : 'but its heartbeats, which would announce the decisions, are lost';
+    : 'but its heartbeats are lost. So the followers may not learn that these commands were decided';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 

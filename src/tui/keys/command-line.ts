@@ -198,7 +198,7 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 /** Explanations for the forms of commands whose syntax does not explain itself. */
 export const commandNotes: ReadonlyMap<string, string> = new Map([
-  [membersUsage, 'type one or more of the three parts. "2+2" means quorums of 2 in phase 1 and 2 in phase 2'],
+  [membersUsage, 'type at least one part. "2+2" sets the quorum sizes to 2 promises and 2 votes'],
 ]);
 
 /** The syntax of each command, for the hint below the input line. */

@@ -99,7 +99,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' You can also press "2" instead of "d".'),
+        effect: releaseChosenMessage('duplicate', ' Key "d" still works; the new key is "2".'),
         whyUnavailable: mayReleaseMessages,
       },
       {

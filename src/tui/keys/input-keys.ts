@@ -85,7 +85,7 @@ export const inputKeys: readonly KeySection[] = [
       },
       {
         keys: 'ctrl-s',
-        label: 'save your moves, when the playground warns that they are not saved',
+        label: 'save your moves (only in the playground)',
         effect: askForScenarioFile,
         whyUnavailable: maySavePlay,
       },

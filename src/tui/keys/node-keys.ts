@@ -150,8 +150,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'The acceptors without data would then be enough for a quorum. They may start over from slot 0 and decide ' +
-      'other values.'
+    ? 'This is unsafe: too many acceptors would then have no data. A decided slot could be decided again, with a ' +
+      'different value.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -116,9 +116,7 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
   {
     keys: 'in 6 s',
-    text:
-      'the node waits at most 6 s more, and then sends its next request. A client, for example, asks for a value ' +
-      'to be decided',
+    text: 'the node will send its next request within 6 s',
   },
   { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
@@ -141,26 +139,22 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'top',
     text:
-      'in an atomic broadcast, this column shows where the votes of an acceptor end. "42" means that the acceptor ' +
-      'has not voted in slot 42 or any later slot',
+      'in an atomic broadcast, this column shows the next free slot of an acceptor. "42" means that its highest ' +
+      'used slot is 41',
   },
   {
     keys: 'same order',
-    text:
-      'the name of a check in an atomic broadcast. It passes if all learners print the same values in the same ' +
-      'order',
+    text: 'in an atomic broadcast, this check passes if all learners print the same values in the same order',
   },
   {
     keys: 'only proposed',
     text:
-      'the name of a check in an atomic broadcast. It passes if learners print only values that a client ' +
-      'proposed, and print no value twice',
+      'in an atomic broadcast, this check passes if every printed value came from a client, and no learner printed ' +
+      'a value twice',
   },
   {
     keys: 'all learned',
-    text:
-      'the name of a check in an atomic broadcast. It passes if every live learner has printed every proposed ' +
-      'value',
+    text: 'in an atomic broadcast, this check passes if every live learner has printed every proposed value',
   },
 ];
 
@@ -175,7 +169,7 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'load 100 64b 20%',
-    text: 'each client runs 100 operations at a time, of 64 bytes each; 20% of the operations are reads',
+    text: 'each client runs 100 operations at a time. An operation has 64 bytes, and 20% of the operations are reads',
   },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
   { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
@@ -196,9 +190,7 @@ const commandWordHelp: readonly HelpLine[] = [
 const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
-    text:
-      "Amy's ballot in round 1; the higher round wins, and a tie goes to the friend who comes later in the list " +
-      'of friends',
+    text: "Amy's ballot in round 1. If the Friends table lists Amy above Ben, then 1.Amy < 1.Ben < 2.Amy",
   },
   { keys: 'promised', text: 'the friend rejects all ballots below this one, even after a crash' },
   { keys: 'accepted', text: 'the last proposal that the friend voted for; the friend includes it in every promise' },

@@ -5,7 +5,7 @@
 import { branchMilestones } from '../../timeline/branch.js';
 import { chosenProposalIn } from '../../views/outcome.js';
 import { formatBallotIn } from '../../views/node-cells.js';
-import { formatSeconds, formatThousands, formatList } from '../../views/words.js';
+import { formatCount, formatSeconds, formatThousands, formatList } from '../../views/words.js';
 import type { Evidence } from '../../checker/verdict.js';
 import { paces } from '../../faults/pace.js';
 import { faultsInForce, affectsNode, faultSentence } from '../faults/faults-in-force.js';
@@ -187,7 +187,7 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
         `${formatThousands(node.receivedMessages)} in, ${formatThousands(node.sentMessages)} ` +
           `out${messageCountNote}`,
       ),
-      pageRow('lost', `${formatThousands(node.lostMessages)} messages sent to this node`),
+      pageRow('lost', `${formatCount(node.lostMessages, 'message')} got lost on the way to this node`),
       ...(isHosted
         ? []
         : [
@@ -224,7 +224,8 @@ function expandedLinePage(facts: RunFacts): Page {
       ...rows,
       ...explanation.map((text, index) => pageRow(index === 0 ? 'that is' : '', text)),
       pageRow('', ''),
-      pageRow('Enter', 'shows the run as it was at this event; Up and Down show the previous and next line'),
+      pageRow('Enter', 'shows the run as it was at this event'),
+      pageRow('Up, Down', 'switch this page to the previous or next line'),
     ],
   };
 }

@@ -39,8 +39,8 @@ const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | unde
 const mayProposePlayValue = playPermission((at) => {
   const friend = selectedPlayNode(at);
   if (friend === undefined) return 'No friend is selected.';
-  if (friend.processState !== 'up')
-    return `${friend.name} is ${friend.processState}: press r to restart, or z to resume.`;
+  if (friend.processState === 'paused') return `${friend.name} is paused; press z to resume.`;
+  if (friend.processState !== 'up') return `${friend.name} is down; press r to restart.`;
   return friend.canRequestValue
     ? null
     : `${friend.name} is not a client, so it cannot request a value. Press Tab and select a client.`;
@@ -147,8 +147,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario. If you choose the moves yourself, Enter acts on what is selected: it ' +
-          'delivers a message, fires a timer, or lets a friend propose. In the diagram, it rewinds to the selected row',
+          'play the next step of the scenario. When you play freely, Enter delivers the selected message. In the ' +
+          'other panes, the footer shows what Enter does',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -178,7 +178,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'y',
         hint: 'why',
-        label: 'show the promises and votes that chose this film',
+        label: 'show the promises and votes that led to the chosen value',
         effect: showCertificate,
         whyUnavailable: mayExplainChosenValue,
       },

@@ -195,8 +195,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, the acceptors without data will be enough for a quorum. They could ' +
-      'then start from scratch and decide other values.',
+    'if one more acceptor loses its data, a decided slot could be decided again, with a different value.',
   ),
 ];
 

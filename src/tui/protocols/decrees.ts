@@ -125,7 +125,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     roleRows: [
       pageRow(
         'role',
-        `${node.roles.join(', ')}${node.hasAssignedRole ? '' : ' (the node itself does not know its role yet)'}`,
+        node.hasAssignedRole ? node.roles.join(', ') : `not assigned yet; it will be "${node.roles.join(', ')}"`,
       ),
       pageRow(
         'election',

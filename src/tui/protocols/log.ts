@@ -305,8 +305,8 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
   const operation = withNodeNumbers(text.trim());
   const { app } = log.settings;
   if (operation === '') {
-    const forms = operationUsage(app).join('; ');
-    return requestRejected(`Type an operation: ${forms}. "2+2" means quorums of 2 in phase 1 and 2 in phase 2.`);
+    const forms = usageByApp[app].map(({ syntax }) => syntax).join('; ');
+    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members add r3".`);
   }
   if (operation.length > operationLengthMax) {
     return requestRejected(

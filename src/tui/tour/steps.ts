@@ -141,13 +141,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen. Amy accepted Alien in ballot 1.Amy. Ben accepted Barbie in ballot 1.Ben. Both ballots ' +
-      "are in round 1, but Ben's counts as higher. Select Cal (press 1, then G) and let him propose (p, then " +
-      'Enter). Let only Amy and Ben promise. Which film must Cal propose?',
+      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal (press 1, ' +
+      'then G) and let him propose (p, then Enter). Let only Amy and Ben promise. Which film must Cal propose?',
     explanation:
-      'Cal must propose the film from the highest ballot, Barbie. For all he knows, that film is already chosen. ' +
-      'He can ignore the older film, Alien. Ben asked a majority before proposing Barbie, and nobody in that ' +
-      'majority had voted for Alien.',
+      'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
+      'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -215,9 +213,9 @@ export const tourSteps: readonly TourStep[] = [
       "Amy is in phase 2, but Cal's prepare is on its way. Deliver Cal's prepare to Ben (select it with j or k), " +
       "then Amy's accept. How does Ben answer Amy, and what will she do?",
     explanation:
-      "Ben rejects Amy's proposal: he has promised Cal's higher ballot. Amy then tries an even higher one, which " +
-      'stops Cal, and so on, perhaps for ever. No rule forbids this, so real systems wait a random time or elect a ' +
-      'leader. Try the challenge endless-duel.',
+      "Ben rejects Amy's ballot, because Cal's is higher. Amy retries with an even higher ballot, and then Cal is " +
+      'rejected. This can go on for ever, so real systems wait a random time or elect a leader. Try the challenge ' +
+      'endless-duel.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -241,7 +239,8 @@ export const tourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
-        ? 'Two acceptors are dead, but this step asks you to kill only one. Press r to restart the selected one.'
+        ? 'Two acceptors are dead, but this step asks you to kill only one. Select a dead acceptor (j or k), and ' +
+          'press r to restart it.'
         : deadProposerHint(seen),
   },
   {
@@ -266,8 +265,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'no-op',
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
-      'In a log, each slot holds one command, chosen by its own instance of Paxos. The first leader leaves slot ' +
-      '0 empty and dies. Press 4 to list the slots and g to go to slot 0. What does the next leader put in it?',
+      'A log has numbered slots, and each slot has its own instance of Paxos. Here the first leader skips slot 0, ' +
+      'and then dies. Press 4 to list the slots and g to go to slot 0. What does the next leader put in that slot?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
       'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
@@ -420,9 +419,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
       'it with j or k, press X) and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica took a higher ballot and ran phase 1 once for all slots. It proposed the reported commands ' +
-      'again, so no chosen command is lost. To try another failure, press "{" to go back in time. Press "A" to ' +
-      'start a second run there, and "V" to compare.',
+      'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every ' +
+      'chosen command. None is lost. To try another failure, rewind with the "{" key. Then press A to start a ' +
+      'second run, and V to compare the runs.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -430,7 +429,11 @@ export const logTourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) => {
       const dead = replicaNodes(seen).filter((node) => !isAlive(node));
-      if (dead.length > 1) return 'Two of three are dead: no majority, no leader. Press r to restart the selected one.';
+      if (dead.length > 1)
+        return (
+          'Two of the three replicas are dead, so no leader can be elected. Select a dead replica (j or k), and ' +
+          'press r to restart it.'
+        );
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
       return isFollower
@@ -442,13 +445,13 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Kill r2 (press X) and restart it with an empty disk (press R, then y). It copies the log, but cannot vote ' +
-      'because it forgot its promises. So r2 must leave the cluster and join as a new member. Type ":members ' +
-      'remove r2 add r2" to do both.',
+      'Select r2, kill it (X) and restart it with an empty disk (R, then y). It copies the log, but may not vote: ' +
+      'it forgot its promises. To let r2 vote again, remove it from the cluster and add it back. Type ":members ' +
+      'remove r2 add r2".',
     explanation:
-      'A membership change is a command in the log, so all replicas agree on the slot where it takes effect. From ' +
-      'that slot on, r2 votes as a new member. The promises that r2 forgot matter only for earlier slots, and r2 ' +
-      'never votes in those again.',
+      'Now r2 votes again, but only from a certain slot on. All replicas agree on that slot, because your change is ' +
+      'a command in the log. The promises that r2 made with its old disk count only in earlier slots, so r2 cannot ' +
+      'break them.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
