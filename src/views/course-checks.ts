@@ -68,7 +68,7 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'there is no output yet to compare with the proposed values'
+        ? 'learners may print only proposed values; no output yet'
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }

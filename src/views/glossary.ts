@@ -144,8 +144,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Usually all nodes share one ' +
-      'numbering, so a3 may be the first acceptor. An atomic broadcast numbers each role separately.',
+      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Most clusters number their ' +
+      'nodes like this: p0, p1, a2, a3. An atomic broadcast starts each role at 1: p1, p2, a1, a2.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',

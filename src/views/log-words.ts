@@ -92,13 +92,13 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
 export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
-  return hasActed ? firedTimerTexts[timer] : 'has nothing to do when its timer fires';
+  return hasActed ? firedTimerTexts[timer] : 'is woken by a timer, but has nothing to do this time';
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'got no answer to its message in the leader election and sends it again',
+  'token-resend': 'resends a leader election message, because the next node did not answer',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'is the elected leader and announces the Paxos roles again, since some nodes did not answer',
+  'announce-resend': 'won the leader election, and resends the result to the nodes that have not confirmed it',
   'start-query': 'asks whether the leader election is over, since Paxos starts only after it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',

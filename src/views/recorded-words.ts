@@ -29,8 +29,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^quorums (\d+)\+(\d+) need not meet among (\d+) members$/,
-    'among $3 members, quorums of size $1 (phase 1) and size $2 (phase 2) might not overlap; ' +
-      'the two sizes must add up to more than $3',
+    'the quorum sizes $1+$2 are too small for $3 members. ' +
+      'Quorums of phase 1 and phase 2 must overlap, so the sum must be more than $3',
   ],
   [
     /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
@@ -159,8 +159,8 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica cannot join the cluster yet. Only a member can let it in, and replica $1 is not a member. ' +
-      'Start a replica that is a member. If no member is left, stop all replicas to begin a new log',
+    'the request to join went to replica $1, which is not a member of the cluster. ' +
+      'Start one of the members. If no member is left, stop all replicas to begin a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,

@@ -46,9 +46,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
-  const removed = formatList(leaving);
-  const advice =
-    leaving.length === 0 ? '' : `. The change removes ${removed}, but ${removed} must keep running until then`;
+  const removed = `the old ${leaving.length === 1 ? 'member' : 'members'} ${formatList(leaving)}`;
+  const advice = leaving.length === 0 ? '' : `. Until then, keep ${removed} running`;
   return `cannot complete the membership change until ${until}${advice}`;
 }
 

@@ -120,7 +120,7 @@ describe('the three checks', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
-      'only proposed: OK (there is no output yet to compare with the proposed values)',
+      'only proposed: OK (learners may print only proposed values; no output yet)',
       'all learned: open (l1 0, l2 0 of 3 values)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');

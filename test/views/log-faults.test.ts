@@ -22,13 +22,10 @@ describe('faults that the user sets', () => {
   });
 
   test.each([
-    ['before-persist', 'a2 will crash before any disk write for the 2nd upcoming prepare message'],
-    ['torn-persist', 'a2 will crash halfway through the disk write for the 2nd upcoming prepare message'],
-    [
-      'after-persist',
-      'a2 will crash just before replying to the 2nd upcoming prepare message (the disk write is done)',
-    ],
-    ['before-send', 'a2 will crash before it sends the 2nd upcoming prepare message'],
+    ['before-persist', 'a2 will crash before any disk write for the 2nd prepare message from now'],
+    ['torn-persist', 'a2 will crash halfway through the disk write for the 2nd prepare message from now'],
+    ['after-persist', 'a2 will crash at the 2nd prepare message from now, after writing to disk but before replying'],
+    ['before-send', 'a2 will crash before it sends the 2nd prepare message from now'],
   ] as const)('a crash planned %s', (point, text) => {
     const crash = { point, on: 'prepare', nth: 2 } as const;
     expect(lastOf(new TraceScript().process(a2, { type: 'crash-planned', crash }))).toBe(text);

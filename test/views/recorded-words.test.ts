@@ -19,8 +19,8 @@ test.each([
 
 test('quorum sizes are shown with their phases', () => {
   expect(plainResult('not done: quorums 1+2 need not meet among 3 members')).toBe(
-    'not done: among 3 members, quorums of size 1 (phase 1) and size 2 (phase 2) might not overlap; ' +
-      'the two sizes must add up to more than 3',
+    'not done: the quorum sizes 1+2 are too small for 3 members. ' +
+      'Quorums of phase 1 and phase 2 must overlap, so the sum must be more than 3',
   );
 });
 

@@ -81,8 +81,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the cluster would have only $3 members, too few for the quorum sizes $1 (phase 1) and $2 (phase 2)',
   ],
   [
-    /quorums of (\d+) in phase 1 and (\d+) in phase 2 might not overlap/,
-    'quorums of size $1 (phase 1) and size $2 (phase 2) might not overlap',
+    /among (\d+) members, quorums of (\d+) in phase 1 and (\d+) in phase 2 might not overlap.*$/,
+    'the quorum sizes $2+$3 are too small for $1 members. ' +
+      'Quorums of phase 1 and phase 2 must overlap, so the sum must be more than $1',
   ],
   ['(the quorum sizes of phase 1 and phase 2)', '(the quorum size for phase 1, then for phase 2)'],
   [

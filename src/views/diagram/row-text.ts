@@ -220,10 +220,10 @@ function messageAction(
       return `rejects ${ballotText(message.ballot)}: it promised ${ballotText(promised)} to ${whose}`;
     }
     case 'decisions':
-      if (message.proposals.length === 0) return `says it has no decisions from slot ${message.first} on`;
+      if (message.proposals.length === 0) return `has no decision to send for slot ${message.first}`;
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
-      return `asks for the decisions from slot ${message.from} on`;
+      return `asks for decisions, starting at slot ${message.from}`;
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:

@@ -149,7 +149,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and tells ${who}.`];
   const inquiry = persistsRecord(step.record, 'round')
-    ? [`Since the crash, ${self} cannot tell whether a value was chosen. So ${self} starts a ballot to find out.`]
+    ? [`To find out whether a value was chosen, ${self} starts a ballot.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
@@ -195,7 +195,7 @@ function explainUsedRound({ record: { input, node }, ballotText }: StepToExplain
   const used = input.type === 'boot' ? input.recovered.findLast(({ type }) => type === 'round') : undefined;
   if (used?.type !== 'round') return [];
   const ballot = ballotText({ round: used.round, node });
-  return [`${self}'s last ballot, ${ballot}, is on disk. The next will be higher, so none is used twice.`];
+  return [`${self}'s last ballot, ${ballot}, is on disk. So ${self} will pick a higher ballot next time.`];
 }
 
 function durableStateTexts(
@@ -260,11 +260,11 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accepted':
       return `a vote still counts, even if ${to} ${to.includes(' and ') ? 'do' : 'does'} not hear of it`;
     case 'rejected':
-      return `${to} does not learn of the higher ballot, and asks again when a timer fires`;
+      return `${to} does not learn of the higher ballot, and will ask again later`;
     case 'decision':
       return `the value stays chosen, and ${to} can ask for it later`;
     case 'query':
-      return 'a query asks what was decided, and its sender asks again when a timer fires';
+      return `${from} will ask for the decision again later`;
     default:
       return 'such a message is sent again later, if it is still needed';
   }

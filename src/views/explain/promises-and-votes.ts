@@ -36,10 +36,11 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   }
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over') return [`${self} already knows what is chosen, and ignores this promise. ${bound}`];
-    const harm = statusBefore.isPaxosIntact ? '. That does no harm: any quorum is enough to pick a safe value' : '';
-    const late =
-      accepted === null ? '' : ` The promise reports a vote for ${accepted.value}, but comes too late${harm}.`;
-    return [`${self} has a quorum and is in phase 2: ${sender}'s promise is not needed. ${bound}${late}`];
+    const ignores = `${self} has a quorum and is already in phase 2. So ${self} ignores ${sender}'s promise`;
+    if (accepted === null) return [`${ignores}. ${bound}`];
+    const { value } = accepted;
+    const safe = ` That is safe: if a lower ballot chose ${value}, the quorum has reported ${value} too.`;
+    return [`${ignores}, which reports a vote for ${value}.${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
     return [`${self} has counted ${sender}'s promise already: each acceptor counts only once.`];
@@ -87,11 +88,14 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = 'None of them has accepted anything, so no lower ballot has chosen a value.';
+      const none =
+        promisedBy.length === 1
+          ? 'This acceptor has accepted nothing, and now rejects lower ballots.'
+          : 'These acceptors have accepted nothing, and now reject lower ballots.';
       const picks = own === null ? '' : `, and picks ${own}`;
-      return [quorum, `${none} Their promises keep it that way. So ${self} may propose any value${picks}.`];
+      return [quorum, `${none} So no lower ballot can choose a value. ${self} may propose any value${picks}.`];
     }
-    if (statusBefore.chosenProposals.length === 0) return [quorum, `None of them reports a value, so ${free}.`];
+    if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     return [
@@ -266,7 +270,7 @@ export function explainAccept(
     const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `If ${self} voted now, after promising, ${rival} could pick a value without knowing about ${self}'s vote.`,
+      `${rival} relies on that promise. If ${self} broke it, two different values could be chosen.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');

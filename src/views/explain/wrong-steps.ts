@@ -46,9 +46,13 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const what = `${self} believes that ${value} is chosen in ballot ${step.ballotText(ballot)}`;
   const needed = `"accepted" messages from a quorum (${formatQuantity(statusBefore.quorumSize, 'acceptor')})`;
   const heard = voters.length === 0 ? 'has received none' : `has heard only from ${nodeNames(step, voters)}`;
-  const why =
-    message?.type === 'promise' ? ` ${self} mistakes the vote in ${step.label(from)}'s promise for a decision.` : '';
-  return [`${what}. To know that, ${self} needs ${needed}, but ${heard}.${why}`];
+  if (message?.type === 'promise') {
+    return [
+      `${step.label(from)}'s promise reports a vote for ${value}, so ${self} believes that ${value} is chosen. ` +
+        `But a promise does not prove that. ${self} would need ${needed}.`,
+    ];
+  }
+  return [`${what}. To know that, ${self} needs ${needed}, but ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */

@@ -315,15 +315,15 @@ export const crashCommandArguments = ({ point, on, nth }: Crash, label: string):
 const plannedCrashText = ({ point, on, nth }: Crash): string =>
   `will crash ${crashPointTexts[point](upcomingMessageText(messageName(on), nth))}`;
 
-/** Returns "the next accept message", or a text such as "the 2nd upcoming accept message". */
+/** Returns "the next accept message", or a text such as "the 2nd accept message from now". */
 function upcomingMessageText(name: string, nth: number): string {
-  return `the ${nth === 1 ? 'next' : `${formatOrdinal(nth)} upcoming`} ${name} message`;
+  return nth === 1 ? `the next ${name} message` : `the ${formatOrdinal(nth)} ${name} message from now`;
 }
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
   'before-persist': (which) => `before any disk write for ${which}`,
   'torn-persist': (which) => `halfway through the disk write for ${which}`,
-  'after-persist': (which) => `just before replying to ${which} (the disk write is done)`,
+  'after-persist': (which) => `at ${which}, after writing to disk but before replying`,
   'before-send': (which) => `before it sends ${which}`,
 };
 

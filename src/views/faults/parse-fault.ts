@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? '5% of messages start a burst of losses; "leave" sets how soon it ends, "lose" how much it loses'
+    ? 'each message has a 5% chance to start a burst, and a 25% chance to end one. In a burst, 100% are lost'
     : '';
 
 /** Defaults for a burst. On average, a burst loses four messages in a row. */
@@ -183,7 +183,9 @@ function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fau
     return parseLinkFault({ kind: 'hold' }, place, names);
   }
   if (place.includes('of'))
-    return requestRejected('Name the message types only once: "hold TYPE FROM -> TO", or "hold FROM -> TO of TYPE".');
+    return requestRejected(
+      'Put the message types after "hold" or after "of", not after both. Example: "hold promise a3 -> p0".',
+    );
   return parseLinkFault({ kind: 'hold' }, [...place, 'of', ...types], names);
 }
 

@@ -115,7 +115,9 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`learns its role (proposer, acceptor or learner) from the elected leader, ${label(message.leader)}`);
+  return debug(
+    `gets the list of proposers, acceptors and learners from ${label(message.leader)}, which won the election`,
+  );
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {

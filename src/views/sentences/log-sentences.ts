@@ -168,9 +168,10 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
         configuration.members.map((member) => member.node),
         label,
       );
+      // The list also names the disk of each acceptor, so that a lost disk is detected later.
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
-        : `asks ${names} to record who the acceptors are and which disk each uses, to detect a lost disk later`;
+        : `picks ${names} as the acceptors of this run, and asks them to store this list`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -201,10 +202,10 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
     const values = adopted.length === 1 ? 'the value' : 'the values';
+    const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
       info(
-        `must propose ${slots(adopted)} again at ${ballot}: ` +
-          `${values} accepted in ${[...from].join(', ')} may be decided already`,
+        `must propose ${slots(adopted)} again in ballot ${ballot}: ${values} from ${earlier} may be decided already`,
       ),
     );
   }
@@ -218,7 +219,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
-    sentences.push(debug(`proposes slot ${decree} at ${ballot}: ${slotValueText(proposal.value, context)}`));
+    sentences.push(debug(`proposes slot ${decree} in ballot ${ballot}: ${slotValueText(proposal.value, context)}`));
   }
   return sentences;
 }
@@ -256,16 +257,16 @@ function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly Dec
   return groups;
 }
 
-/** Returns a text such as "learns that slot 7 is decided in 3.r1: put x 1 (from c3); accepted by r0, r1". */
+/** Returns a text such as "learns that slot 7 is decided in ballot 3.r1: put x 1 (from c3); votes from r0, r1". */
 function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
   const [first] = group;
   if (first === undefined) return '';
   const { record, label, logTracker } = context;
   const { ballot } = first.proposal;
   const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
-  const whose = voters.size === 0 ? '' : `; accepted by ${formatNodes(voters, label)}`;
+  const whose = voters.size === 0 ? '' : `; votes from ${formatNodes(voters, label)}`;
   const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
-  return `learns that ${slots} in ${context.ballotText(ballot)}: ${valuesText(group, context)}${whose}`;
+  return `learns that ${slots} in ballot ${context.ballotText(ballot)}: ${valuesText(group, context)}${whose}`;
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
@@ -291,8 +292,8 @@ function slotValueText(
     const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
     const text = operationText(operation);
     if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
-    const once = logTracker.lacksRule ? '' : ', executed only once';
-    return `${text} (a repeat of ${client === null ? 'the' : `${label(client)}'s`} command in slot ${earlier}${once})`;
+    const once = logTracker.lacksRule ? '' : ', not executed again';
+    return `${text} (a repeat from slot ${earlier}${once})`;
   });
 }
 

@@ -30,7 +30,7 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
-    /^p\d asks a1, a2, a3 to record who the acceptors are and which disk each uses/,
+    /^p\d picks a1, a2, a3 as the acceptors of this run, and asks them to store this list$/,
     /^p\d prepares \d+\.p\d: asks for promises for all slots from 0 on \(phase 1\)$/,
     /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
     new RegExp(
@@ -50,7 +50,7 @@ test('each slot is logged as decided once, with the voters', () => {
   );
   expect(slots.length).toBeGreaterThan(5);
   expect(new Set(slots).size).toBe(slots.length);
-  expect(decided.some((line) => /; accepted by a\d, a\d/.test(line))).toBe(true);
+  expect(decided.some((line) => /; votes from a\d, a\d/.test(line))).toBe(true);
 });
 
 describe('learners', () => {

@@ -69,7 +69,9 @@ test('slots that are decided in one step share a line, with the voters of all', 
     );
     script.hears(r0, sent, ...decides);
   });
-  expect(lines).toContain('r0 learns that slots 0-2 are decided in 1.r0: put k0 v | put k1 v | ...; accepted by r2');
+  expect(lines).toContain(
+    'r0 learns that slots 0-2 are decided in ballot 1.r0: put k0 v | put k1 v | ...; votes from r2',
+  );
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
 
