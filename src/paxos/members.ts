@@ -29,6 +29,10 @@ export type MemberConfiguration = {
   readonly quorums: QuorumSizes;
 };
 
+/** Returns the same text for equal configurations. */
+export const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
+  [number, from, quorums.phase1, quorums.phase2, ...members.map(({ seat, disk }) => `${seat}:${disk}`)].join(' ');
+
 /** Difference between successive member ids of one node (3, 103, 203). All node ids are below this number. */
 export const memberIdStride = 100;
 

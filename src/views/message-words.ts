@@ -21,7 +21,7 @@ import {
 } from '../paxos/message.js';
 import type { RuleMessageType } from '../faults/settings.js';
 import { currentMessageType } from '../schema/released-names.js';
-import type { RefusedDatagramRecord } from '../schema/trace.js';
+import type { DatagramRefusalReason, RefusedDatagramRecord } from '../schema/trace.js';
 import { hostedMessageWords } from './hosted-words.js';
 import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from './log-words.js';
 import { plainIgnoredReason } from './recorded-words.js';
@@ -247,10 +247,22 @@ export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFor
 
 // Texts for refused and ignored messages.
 
+const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason, 'other version'>]: string } = {
+  garbage: 'it is not a valid message',
+  truncated: 'it is cut off',
+  'over-long': 'it is too long',
+  'other cluster': 'the sender belongs to another cluster',
+  'other configuration': 'the sender was started with other settings for the cluster',
+  'unknown sender': 'the sender is not a known node of this cluster',
+  'not for this disk': 'it is meant for another node. A node that has lost its disk counts as a new node',
+  'not the disk of that seat': 'the sending node lost its disk and may have forgotten what it promised',
+  'other key': "it is not signed with this cluster's key",
+  'earlier start': 'it is out of date, because the sender did not know yet that this node had restarted',
+  repeated: 'it is a copy of an earlier datagram',
+};
+
 export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
-  if (reason === 'not the disk of that seat')
-    return 'the sending node lost its disk and may have forgotten what it promised';
-  if (reason !== 'other version') return reason;
+  if (reason !== 'other version') return datagramRefusalTexts[reason];
   const detail = found === undefined ? '' : ` (${unknownPartWords(found)})`;
   return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;
 }

@@ -69,7 +69,7 @@ describe('the table of keys', () => {
     ['restart', /^restart the selected \w+ from its disk/],
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
-    ['propose', /^propose a /],
+    ['propose', /^make the selected friend propose|^propose a /],
     ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers the selected message/],
     ['deliver all', /^deliver all (?:held|messages of this type)/],
     ['drop', /^drop the (?:chosen|selected) message/],

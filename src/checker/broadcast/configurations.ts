@@ -11,7 +11,7 @@
 import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { MemberConfiguration, Member } from '../../paxos/members.js';
+import { configurationKey, type MemberConfiguration, type Member } from '../../paxos/members.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import { formatList } from '../../views/words.js';
 import {
@@ -200,7 +200,3 @@ const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfigu
 
 const membersDroppedLater = (one: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   one.number < other.number ? membersMissingIn(one, other) : membersMissingIn(other, one);
-
-/** Returns the same text for equal configurations. */
-const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
-  [number, from, quorums.phase1, quorums.phase2, ...members.map(({ node, disk }) => `${node}:${disk}`)].join(' ');

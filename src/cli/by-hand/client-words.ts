@@ -34,13 +34,6 @@ export function commandProblem(line: string, app: AppName): string | null {
   return `${command} is not a command; the commands are /history, /members, /say, /help and /quit; ${aside}`;
 }
 
-/** Explains the refusals that happen when two programs were started with different options. */
-const mismatchTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
-  'other cluster': 'its sender belongs to another cluster',
-  'other configuration': 'its sender was started with other settings',
-  'other key': 'its sender does not use the same key',
-};
-
 export function refusedDatagramText(record: RefusedDatagramRecord): string {
   const { reason, address } = record;
   const hint =
@@ -49,5 +42,5 @@ export function refusedDatagramText(record: RefusedDatagramRecord): string {
       : reason === 'other key'
         ? '; start all replicas and clients with the same --key'
         : '';
-  return `a datagram from ${address} was refused: ${mismatchTexts[reason] ?? datagramRefusalWords(record)}${hint}`;
+  return `a datagram from ${address} was refused: ${datagramRefusalWords(record)}${hint}`;
 }

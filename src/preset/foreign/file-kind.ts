@@ -66,19 +66,19 @@ function unsupportedFileReason(file: string, text: string): string | null {
   const replica = libPaxosConfigPattern.exec(text);
   if (replica !== null) {
     const place = fileAndLine(file, text.slice(0, replica.index).split('\n').length);
-    const instead = useConfigAdvice(`localhost ${replica[1]}`);
+    const instead = configFileAdvice(`localhost ${replica[1]}`);
     return `${place}: "${replica[0].trim()}" is a LibPaxos setting, which paxos-tui cannot read. ${instead}`;
   }
   const setting = otherPaxosConfigPattern.exec(text);
   if (setting !== null && !isPaxosConf(text)) {
     const place = fileAndLine(file, text.slice(0, setting.index).split('\n').length);
-    const instead = useConfigAdvice('localhost 10000');
+    const instead = configFileAdvice('localhost 10000');
     return `${place}: "${setting[0].trim()}" is a setting for another system. ${instead}`;
   }
   return unsupportedProgramReason(file, text) ?? unsupportedCourseScriptReason(file, text);
 }
 
-const useConfigAdvice = (exampleLine: string): string =>
+const configFileAdvice = (exampleLine: string): string =>
   `Instead of this file, use a config.txt with one line per replica, such as "${exampleLine}"`;
 
 /**

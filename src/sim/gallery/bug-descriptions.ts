@@ -251,8 +251,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader catches up from ' +
-      'a snapshot and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and ' +
+    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader catches up ' +
+      'from a snapshot and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and ' +
       'assumes that x won.',
   ),
   'proposes-over-decision': describeLogBug(
