@@ -118,6 +118,18 @@ test('the output of the obstacle command is compared by its facts', () => {
   expect(differences(...crashed, sentence.replace('r0 and r1', 'r0 and r2'))).toHaveLength(1);
 });
 
+test.each([
+  ['obstacle', 'nobody leads yet: no ballot has a quorum of promises', ['cluster replicas=3']],
+  [
+    'obstacle',
+    'nobody leads yet, and START was not heard: the ring election goes on',
+    ['cluster proposers=1 acceptors=3 election'],
+  ],
+])('a released answer of %s without nodes or numbers still matches: %s', (command, answer, before) => {
+  expect(differences(...before, command, '----', answer)).toEqual([]);
+  expect(differences(...before, command, '----', `${answer}, for good`)).toHaveLength(1);
+});
+
 test('the configuration of a broadcast may be called a table', () => {
   const found = differences(
     'cluster broadcast proposers=1 acceptors=3 learners=1 clients=1',
