@@ -93,6 +93,10 @@ export class HostedClient {
     return this.#pending === null;
   }
 
+  get hasQueuedRequest(): boolean {
+    return this.#queue.length > 0;
+  }
+
   /**
    * Sends a request as soon as all earlier ones are answered. Resolves with the body of the answer. If the program does
    * not answer, resolves with an error body that the client makes itself.
@@ -150,12 +154,17 @@ export class HostedClient {
     this.#reports.reportStep(this.participant, input, [], key);
   }
 
+  /** Ends the pending request if it was sent to this program. The program may have processed it before its exit. */
+  handleProgramExit(node: NodeId): void {
+    if (node === this.#pending?.target.node) this.#finishRequest(programExitedAnswer, null);
+  }
+
   /**
-   * Ends the pending request if it was sent to this program. `wasDelivered` means that the program may have processed
-   * the request before its exit, so the outcome is unknown.
+   * Handles a request that reached a program that is not running. A late copy of an earlier request is ignored.
+   * `wasDelivered` means that another copy has reached the program, so the outcome is unknown.
    */
-  handleProgramExit(node: NodeId, wasDelivered: boolean): void {
-    if (node === this.#pending?.target.node)
+  handleUndeliverable(request: MessageBody, wasDelivered: boolean): void {
+    if (this.#pending !== null && request.msg_id === this.#pending.messageId)
       this.#finishRequest(wasDelivered ? programExitedAnswer : notRunningAnswer, null);
   }
 

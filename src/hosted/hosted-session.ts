@@ -129,7 +129,7 @@ class HostedSession {
       nodes,
       network: this.#network,
       onExit: ({ node }, _program, wasUp) => {
-        if (wasUp) for (const client of this.#clients.values()) client.handleProgramExit(node, true);
+        if (wasUp) for (const client of this.#clients.values()) client.handleProgramExit(node);
       },
     });
     this.#services = new Map(
@@ -356,7 +356,7 @@ class HostedSession {
       // the request is unknown.
       const wasDelivered = this.#deliveredRequests.has(envelope);
       // The client is informed only in the next turn of the event loop, since it is still in `sendRequest`.
-      setImmediate(() => client?.handleProgramExit(to.node, wasDelivered));
+      setImmediate(() => client?.handleUndeliverable(envelope.body, wasDelivered));
       return;
     }
     if (client !== undefined) this.#deliveredRequests.add(envelope);
@@ -380,8 +380,9 @@ class HostedSession {
     const clients = [...this.#clients.values()].filter(
       ({ participant }) => wished === null || participant.node === wished,
     );
-    const client = clients.find(({ isFree }) => isFree) ?? clients[0];
-    if (client === undefined) return requestRejected('only a client can send a request: select one, such as c1');
+    const client = clients.find(({ isFree }) => isFree) ?? clients.find(({ hasQueuedRequest }) => !hasQueuedRequest);
+    if (client === undefined)
+      return requestRejected('your last request still waits for a client: try again in a moment');
     void client.sendRequest({ ...body });
     return requestAccepted;
   }

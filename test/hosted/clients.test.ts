@@ -37,7 +37,18 @@ test('a waiting request is also sent if the program exits without answering the 
   const { client, program, sentTypes } = createClient();
   void client.sendRequest({ type: 'read' });
   void client.sendRequest({ type: 'write' });
-  client.handleProgramExit(program.node, true);
+  client.handleProgramExit(program.node);
   expect(sentTypes()).toEqual(['read', 'write']);
   client.close();
+});
+
+test('a late copy of an earlier request does not end the pending request', () => {
+  const { client, answerLast } = createClient();
+  void client.sendRequest({ type: 'read' });
+  answerLast('read_ok');
+  void client.sendRequest({ type: 'write' });
+  client.handleUndeliverable({ type: 'read', msg_id: 1 }, false);
+  expect(client.isFree).toBe(false);
+  client.handleUndeliverable({ type: 'write', msg_id: 2 }, false);
+  expect(client.isFree).toBe(true);
 });
