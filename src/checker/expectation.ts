@@ -107,7 +107,7 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
       text: `${chosenProposal.value} is decided, and all ${decidedNodesCount} running learners and clients know it`,
     };
   }
-  const known = `a decision has reached ${decidedNodesCount} of ${decisionReceiversCount} running learners and clients`;
+  const known = `${decidedNodesCount} of ${decisionReceiversCount} running learners and clients know a decision`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }

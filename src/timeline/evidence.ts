@@ -20,7 +20,7 @@ export function onlyDecreeOf({ input }: StepRecord): Decree | null {
 
 /** Returns the nodes whose labels occur in a sentence. The "p1" in a ballot such as "2.p1" does not count. */
 export function nodesNamedIn(text: string, { nodes }: ClusterView): readonly NodeId[] {
-  const words = new Set(text.split(/[\s,:;()]+/));
+  const words = new Set(text.split(/[\s,:;()]+|\.(?= |$)/));
   return [...nodes.values()].filter(({ label }) => words.has(label)).map(({ node }) => node);
 }
 

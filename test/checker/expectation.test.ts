@@ -27,7 +27,7 @@ describe('a decision is expected', () => {
     const script = decides(expecting('decided'), l5);
     expect(stateOf(script, 10)).toEqual({
       state: 'open',
-      text: 'a decision has reached 1 of 2 running learners and clients',
+      text: '1 of 2 running learners and clients know a decision',
     });
     expect(stateOf(decides(script, c6), 2000).state).toBe('held');
   });
@@ -35,7 +35,7 @@ describe('a decision is expected', () => {
   test('it fails when the time is over', () => {
     expect(stateOf(decides(expecting('decided'), l5), 1000)).toEqual({
       state: 'failed',
-      text: 'after 1 s, a decision has reached 1 of 2 running learners and clients',
+      text: 'after 1 s, 1 of 2 running learners and clients know a decision',
     });
   });
 

@@ -34,7 +34,7 @@ describe('the exit code says how the run ended', () => {
     expect(code).toBe(3);
     // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why = '(why: (a2, a3 and a4 are down|there is no leader yet|no reason was found)|seed )';
-    expect(stdout).toMatch(new RegExp(`^the expectation does not hold: .* after 1 s\\n${why}`, 'm'));
+    expect(stdout).toMatch(new RegExp(`^the expectation does not hold: after 1 s, .*\\n${why}`, 'm'));
   });
 
   test('it is 3 if a value is decided although no decision was expected', async () => {
@@ -160,7 +160,7 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the preset's expected outcome could not be checked: the recording stops too early\. At that point, a decision has reached 0 of \d+ running learners/m,
+      /^the preset's expected outcome could not be checked: the recording stops too early\. At that point, 0 of \d+ running learners and clients know/m,
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);

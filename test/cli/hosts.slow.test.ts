@@ -100,7 +100,7 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[1].waitFor(/slot \d+: put a 3/);
 
     expect(await asked(0, 'get a\\n', otherKey, '5')).toMatch(
-      /was refused: its sender does not use the same key; start all replicas and clients with the same --key/,
+      /was refused: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     await replicas[2]?.waitFor(
       /was refused: its sender does not use the same key; start all replicas and clients with the same --key/,

@@ -60,7 +60,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
       new RegExp(
-        '^a datagram from \\S+ was refused: its sender belongs to another cluster; ' +
+        '^a datagram from \\S+ was refused: the sender belongs to another cluster; ' +
           'start all replicas and clients with the same config file, --f and --app$',
         'm',
       ),

@@ -9,7 +9,7 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedText = 'is damaged or missing. ';
+const damagedText = 'is damaged or missing, and a crash cannot be the cause. ';
 
 let folder: string;
 let file: string;

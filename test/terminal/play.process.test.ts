@@ -75,7 +75,7 @@ describe.each([
 
 test('ctrl-c quits at once, even with unsaved moves and an open question', async () => {
   const terminal = opened(openProgram(['play', '--names', 'Ann,Bob,Cleo'], { columns: 80, rows: 24 }));
-  await terminal.until(/Ann, Bob and Cleo vote/);
+  await terminal.until(/Ann, Bob and Cleo are the acceptors/);
   terminal.press('p');
   await terminal.until(/Ann proposes:/);
   terminal.press('\r');

@@ -478,7 +478,7 @@ export class TransactionChecker implements WorkloadChecker {
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
           `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, but T2 saw only the ${shown} ` +
-          anomalyReference('an intermediate read');
+          anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
@@ -565,17 +565,18 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly, and points to the manual, which also gives its label in Adya's classification. */
-const anomalyReference = (name: string): string => `(this is called ${name}; see docs/hosting.md)`;
+/** Names an anomaly, also by its code in Adya's classification. */
+const anomalyReference = (name: string, code: string): string =>
+  `(this is called ${name}, or ${code}; see docs/hosting.md)`;
 
 /** Returns the anomaly's name in Adya's classification of isolation anomalies, in parentheses. */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
-  if (overwrites > 1) return anomalyReference('write skew');
-  if (overwrites === 1) return anomalyReference('read skew');
+  if (overwrites > 1) return anomalyReference('write skew', 'G2');
+  if (overwrites === 1) return anomalyReference('read skew', 'G-single');
   return cycle.some(({ kind }) => kind === read)
-    ? anomalyReference('circular reads')
-    : anomalyReference('a dirty write');
+    ? anomalyReference('circular reads', 'G1c')
+    : anomalyReference('a dirty write', 'G0');
 }
 
 type MicroOperation = readonly [kind: string, key: unknown, value: unknown];
@@ -585,6 +586,6 @@ const versionId = ({ number }: KeyHistory, value: string | null): string => `${n
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
   `transaction T2 read ${value} from key ${name}, but T1, which wrote that value, was aborted ` +
-  anomalyReference('an aborted read');
+  anomalyReference('an aborted read', 'G1a');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

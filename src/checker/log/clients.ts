@@ -283,7 +283,7 @@ export class ClientChecker {
     const label = this.violations.label(asked.client);
     const applied = `the replica had applied all slots below ${first.slot}`;
     const text =
-      `${label} got ${what}. The replica answered after applying all slots below ${first.slot}. ` +
+      `${label} got ${what}. The replica answered after applying everything before slot ${first.slot}. ` +
       `At that point, the correct result was "${results[0]}"`;
     const before = evidence(first.origin, `when it answered the read, ${applied}`);
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));

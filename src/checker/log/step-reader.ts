@@ -161,7 +161,7 @@ function judgePromiseSent(
   const { promised } = acceptor;
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
-    const stored = promised === null ? 'no promise' : `a promise for ${held} instead`;
+    const stored = promised === null ? 'no promise' : `a promise for ballot ${held}`;
     const text = `${label} sends a promise for ballot ${ballot}, but has stored ${stored}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';

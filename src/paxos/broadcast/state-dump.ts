@@ -120,10 +120,7 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
   );
   return trueSentences([
     [inFlight.size > 0, `${inFlight.size} slots are in flight`],
-    [
-      nextSlot !== decidedBelow,
-      `it has proposed values up to slot ${nextSlot - 1}, but slot ${decidedBelow} is still undecided`,
-    ],
+    [nextSlot !== decidedBelow, `its next free slot is ${nextSlot}, but its first undecided slot is ${decidedBelow}`],
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
@@ -155,7 +152,7 @@ export function pendingWorkOfAcceptor({
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it has not yet marked ${slotsText(persistedDecidedBelow, decidedBelow)} as decided on its disk`,
+      `it knows of ${decidedBelow} decided slots, but its disk records ${persistedDecidedBelow}`,
     ],
   ]);
 }

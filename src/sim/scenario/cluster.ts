@@ -21,7 +21,10 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=N, acceptors=N, learners=N or clients=N. For other settings, see docs/scenarios.md';
+  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
+  'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"';
+const broadcastClusterUsage =
+  'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage = 'to crash a2 before it sends its first promise, write "crash=a2:before-send:promise:1"';
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
 const namedNodesMax = 20;
@@ -319,7 +322,7 @@ function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayo
   for (const word of words) {
     if (word === 'broadcast') continue;
     const [name = '', value = ''] = word.split('=');
-    if (!isBroadcastOptionName(name)) return invalid(word, clusterUsage);
+    if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
     if (!/^[1-9]\d{0,4}$/.test(value)) return invalid(word, `expected a small positive number, as in "${name}=3"`);
     draft[name] = Number(value);
   }

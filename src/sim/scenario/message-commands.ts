@@ -122,7 +122,8 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   },
   broadcast: {
     parse: parseBroadcastMessage,
-    expected: 'a message such as "accept 1.p1 slot 0: no-op". For the other messages, see docs/scenarios.md',
+    expected:
+      'a message such as "accept 1.p1 slot 0: no-op". For the other messages, see docs/scenarios.md in the repository',
     parseSender: parseSenderWithDisk,
   },
 };

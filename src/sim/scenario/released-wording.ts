@@ -24,6 +24,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' holds nothing', ' holds no data on disk'],
   [', not the disk of its seat', ' (it has lost its original disk)'],
   ['not the disk of that seat', datagramRefusalWords({ reason: 'not the disk of that seat' })],
+  [/unknown sender$/, datagramRefusalWords({ reason: 'unknown sender' })],
   ['not for this disk', datagramRefusalWords({ reason: 'not for this disk' })],
   [
     'asked to vote, but this disk is not the one that the seat is known by',

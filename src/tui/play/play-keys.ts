@@ -147,8 +147,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario. When you play freely, Enter delivers the selected message. In the ' +
-          'other panes, the footer shows what Enter does',
+          'play the next step of the scenario. When you play freely, Enter delivers the selected message, fires the ' +
+          'selected timer, or makes the selected friend propose. In the diagram, it rewinds to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },

@@ -348,7 +348,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
     ? `nominates itself as leader, and sends the nomination (a "token") to its neighbour ${next}`
-    : `passes ${token} on to ${next}; the node with the highest id will win`;
+    : `tells ${next} that ${label(candidate)} is nominated as leader; the node with the highest id will win`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

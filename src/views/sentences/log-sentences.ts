@@ -73,8 +73,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}: ` +
-          'an acceptor promised that higher ballot',
+        `is pre-empted: its ballot is ${ballotText(effect.ballot)}, ` +
+          `but an acceptor promised the higher ballot ${ballotText(effect.by)}`,
       );
     case 'ignored':
       return warning(

@@ -289,7 +289,8 @@ describe('an invalid command fails with its line number', () => {
     [
       'cluster observers=5',
       '"observers=5" is not valid for a cluster; expected proposers=N, ' +
-        'acceptors=N, learners=N or clients=N. For other settings, see docs/scenarios.md',
+        'acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
+        'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"',
     ],
     ['cluster friends=5', 'expected names of up to 12 letters after "friends=", found "5"'],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],

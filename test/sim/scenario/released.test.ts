@@ -123,7 +123,7 @@ test.each([
   [
     'obstacle',
     'nobody leads yet, and START was not heard: the ring election goes on',
-    ['cluster proposers=1 acceptors=3 election'],
+    ['cluster proposers=1 acceptors=3', 'election'],
   ],
 ])('a released answer of %s without nodes or numbers still matches: %s', (command, answer, before) => {
   expect(differences(...before, command, '----', answer)).toEqual([]);

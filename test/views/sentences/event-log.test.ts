@@ -100,7 +100,7 @@ describe('the election', () => {
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
       'l5 nominates itself as leader, and sends the nomination (a "token") to its neighbour p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes the nomination of l5 as leader on to p1; the node with the highest id will win',
+      'p0 tells p1 that l5 is nominated as leader; the node with the highest id will win',
       'p0 nominates itself as leader, and sends the nomination (a "token") to its neighbour p1',
       'p1 drops the nomination of p0 as leader, since its own id is higher and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
@@ -108,7 +108,7 @@ describe('the election', () => {
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes the nomination of l5 as leader on to p1; the node with the highest id will win',
+      'p0 tells p1 that l5 is nominated as leader; the node with the highest id will win',
       'p1 wins election 1: its nomination as leader was passed from node to node and has come back',
       'p1 gives p0 their roles',
     ]);
@@ -258,7 +258,8 @@ describe('users, faults and refusals', () => {
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: it is not a valid message',
-      'a2 refuses a datagram from 127.0.0.1:5000: it is not a valid message (the same goes for 899 earlier datagrams)',
+      'a2 refuses a datagram from 127.0.0.1:5000: it is not a valid message ' +
+        '(899 earlier datagrams had the same problem)',
       'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: its sender runs another version ' +
         '(unknown message type 41), so start all nodes with the same version of paxos-tui',
     ]);
