@@ -20,8 +20,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * A new cache replaces the stored one only if it is larger by this factor. Such a difference suggests that the stored
- * cache comes from a command that needs less code.
+ * A new cache replaces the stored one only if it is larger by this factor. A clearly larger cache covers code that the
+ * stored one lacks, probably because a simpler command wrote the stored one.
  */
 const worthwhileGrowth = 1.1;
 
@@ -42,8 +42,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Each kind of start has its own cache, since a cache contains only the code that was executed. With the cache of
- * `--help`, for example, the home screen would take almost twice as long to appear.
+ * Chooses one of several caches by the command line, since a cache holds only the code that was executed. For example,
+ * the cache of `--help` lacks the code of the home screen, which would then take almost twice as long to appear.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';
@@ -51,9 +51,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. If the program exits before
- * then, it saves a cache only if none is stored. Comparing sizes would delay the exit by 40 ms, the time needed to
- * create the cache.
+ * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. On an earlier exit, the cache
+ * is saved only if none is stored yet: creating a cache just to compare sizes would delay the exit by 40 ms.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

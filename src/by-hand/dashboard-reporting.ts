@@ -43,8 +43,8 @@ export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
   /**
-   * Whether the node has started. A dashboard that connects earlier needs no state dump, since the node's first trace
-   * record contains the state.
+   * Whether the node has started. Before the start, a dashboard needs no state dump: the node's first trace record will
+   * contain the state.
    */
   #hasStarted = false;
   /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */

@@ -69,9 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * A new dashboard asks the replicas at this interval whether the cluster already has a dashboard. It keeps asking
- * because a replica forwards an existing dashboard's announcements (notices) only to recent senders. Each query makes
- * the new dashboard a recent sender again.
+ * Interval at which a starting dashboard asks the replicas whether another dashboard is running. The query is repeated
+ * because a replica forwards dashboard notices only to addresses that it has recently heard from.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

@@ -321,7 +321,8 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      if (!replicas.has(node) && peerIndex === undefined) return; // A client accepts datagrams only from replicas.
+      // A client only needs to learn that a replica has moved, and only datagrams with a `peerIndex` can show that.
+      if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
       const { from, to, ...header } = decoded.header;

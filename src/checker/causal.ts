@@ -59,7 +59,7 @@ type IncarnationRecords = {
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
   /** Incarnations whose next record waits for a record of this incarnation. */
   blockedIncarnations: IncarnationRecords[];
-  /** All records from `sequence` on depend on a lost step of `node`. Null if no lost step is known. */
+  /** The first record (`sequence`) that depends on a lost step of `node`, or null. All later records do, too. */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
 
@@ -74,7 +74,7 @@ const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
  */
 const waitingRecordsMax = 100_000;
 
-/** Maximum number of gaps that are remembered for each incarnation. The verdict is unknown after the first gap. */
+/** Limit on the gaps stored per incarnation. Dropping old gaps is safe: any gap already makes the verdict unknown. */
 const sequenceGapsMax = 1_000;
 
 export class CausalOrder {
@@ -295,8 +295,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, newest first. Stops after the first one with a record already delivered to
-   * the listener: all older incarnations were checked before that delivery.
+   * Yields the node's earlier incarnations, newest first. Stops after the first one that has delivered a record, since
+   * that record has already waited for all older incarnations.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -86,9 +86,8 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a truncated recording, which is normally 'unknown'. `last` is the result at the last record.
- * It is returned unchanged if the expectation has held, or has failed for a reason other than a timeout. `inTime` is
- * the expectation's state with timeouts ignored.
+ * Returns the result for a truncated recording. A success stands, and so does a failure other than a timeout. Anything
+ * else becomes 'unknown'. `last` is the result at the last record; `inTime` is the same check without timeouts.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;

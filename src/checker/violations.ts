@@ -26,7 +26,7 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /** Sentences about events that seem to be missing, but may be in lost reports. */
+  /** Descriptions of suspected violations that may be false alarms, since some trace records are lost. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
   readonly #labels = new Map<NodeId, string>();
@@ -72,8 +72,8 @@ export class Violations {
   }
 
   /**
-   * Sets the function that tells whether a record causally follows an unreported step. The function returns the node
-   * that took the unreported step, or null if there is no such step.
+   * Sets the lookup for lost steps. If a record depends on a step that was never reported, `lostBefore` returns the
+   * node that took the step. Otherwise it returns null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -85,9 +85,8 @@ export class Violations {
   }
 
   /**
-   * Reports that an event which must come before `second` is missing. Normally this is a violation. But if the event's
-   * record may just be lost, the verdict is 'unknown'. This happens if the trace has a gap, or `second` causally
-   * follows a step that a killed process never reported.
+   * Reports that an event is missing before `second`. Normally this is a violation. The verdict is 'unknown' instead if
+   * the event's record may be lost: the trace has a gap, or `second` depends on an unreported step of a killed process.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -99,9 +98,8 @@ export class Violations {
   }
 
   /**
-   * Adds a violation for an event that should have happened but did not. Call this only when the event's record can no
-   * longer arrive: every process that could report the event must have reported all its steps. Does nothing once
-   * `addUnknownReason` has been called, since records may then be missing.
+   * Adds a violation for an event that should have happened but did not. Call this only after every process that could
+   * report the event has reported all its steps. Does nothing after `addUnknownReason`, since records may be missing.
    */
   addNeverReportedEvent(
     property: PropertyName,

@@ -44,8 +44,8 @@ export function exitWithError(error: unknown): never {
 }
 
 /**
- * Exits with `code`. If the terminal is closed or closing, Node would abort during a normal exit. So the process then
- * ends itself with SIGHUP, after all exit listeners have run.
+ * Exits with `code`. If the terminal is closed or closing, exits by SIGHUP instead, since Node would abort during a
+ * normal exit. All exit listeners run first.
  */
 export function exitProcess(code: number): never {
   process.once('exit', () => {
@@ -59,7 +59,7 @@ export function exitProcess(code: number): never {
 
 /**
  * Exits once all output is written, so that a slow reader of a pipe gets everything. If writing fails, as on a full
- * disk, the exit code is `badInput`. If the reader has merely closed the pipe, it is still `code`.
+ * disk, exits with `badInput` instead of `code`. A pipe closed by its reader does not count as a failure.
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
@@ -72,7 +72,7 @@ export function exitAfterFlush(code: number): void {
     if (stdoutError === null) exitProcess(code);
     else exitOnOutputError(stdoutError, code);
   };
-  // If a write fails at once, its error reaches the listeners only after this tick.
+  // `setImmediate` waits for write errors, which reach the listeners only after the current tick.
   stdout.write('', () => stderr.write('', () => setImmediate(leave)));
 }
 

@@ -1,4 +1,7 @@
-/** Parsers for option values that several commands accept. Each one throws a sentence that says what was expected. */
+/**
+ * Parsers for option values, shared by several commands. On bad input, a parser throws an error that says what was
+ * expected.
+ */
 import { InvalidArgumentError } from 'commander';
 import { parseRatioText } from './ratio.js';
 

@@ -15,7 +15,10 @@ export type ProgressOutput = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'wri
 const redrawIntervalMs = 100;
 const columnsMax = 120;
 
-/** Creates the line. `plainLineMs` is the interval between plain lines, which often end up in log files. */
+/**
+ * Creates the progress line. Without a terminal, it cannot be redrawn, so a new line is printed every `plainLineMs`. A
+ * long interval keeps log files short.
+ */
 export function createProgressLine(output: ProgressOutput, nowMs: () => number, plainLineMs: number): ProgressLine {
   const startMs = nowMs();
   const isLive = output.isTTY && process.env.TERM !== 'dumb';

@@ -193,8 +193,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Resolves when the batch has been sent. Each batch of past records waits for the previous batch, so past records are
-   * sent no faster than the viewer reads. New records do not wait.
+   * Resolves when the batch has been sent. The journal awaits this between batches of past records, so that they are
+   * sent no faster than the viewer reads. For new records, the journal does not wait.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {

@@ -62,8 +62,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // The mode of the file does not matter here, since only this user can read the run folder. If the recording is
-    // kept, its copy has the permissions that the umask allows.
+    // This wide mode is safe, since only this user can read the run folder. It gives a saved copy of the recording the
+    // usual permissions, limited only by the umask.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
@@ -145,7 +145,7 @@ export class Journal {
       await copyFile(this.path, path);
       return null;
     } catch {
-      // If the recording cannot be moved either, the last attempt below returns the reason.
+      // Try moving the recording instead. If all attempts fail, the last one returns the reason.
     }
     try {
       await rename(this.path, path);

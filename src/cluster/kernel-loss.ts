@@ -20,7 +20,7 @@ export type PacketLossPlan =
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
-  /** The reason is one sentence. */
+  /** `reason` is one sentence. */
   | { readonly ok: false; readonly reason: string };
 
 /**

@@ -1,4 +1,4 @@
-/** Checks the network before a run starts: UDP ports, multicast groups, and free ports. */
+/** Checks UDP ports and multicast groups before a run starts, and picks unused ones. */
 import { type BindOptions, createSocket, type Socket } from 'node:dgram';
 import type { Preset } from '../schema/preset.js';
 import { errorReason } from '../schema/system-reason.js';
@@ -29,7 +29,7 @@ function tryBindPort(port: number): Promise<{ readonly problem: string | null; r
   });
 }
 
-/** Returns ports that were free a moment ago. They are bound at the same time, so all of them differ. */
+/** Returns ports that were free a moment ago. To get distinct ports, it binds them all before it releases any. */
 export async function findFreePorts(count: number): Promise<readonly number[]> {
   const sockets = Array.from({ length: count }, () => createSocket('udp4'));
   const ports = await Promise.all(

@@ -223,13 +223,13 @@ function isControlFile(value: unknown): value is ControlFile {
 
 type Lock = { release(): void };
 
-/** 'none' means that there is no lock, or that it cannot be checked. */
+/** 'free': the lock's socket file exists, but its owner is gone. 'none': there is no file, or the check failed. */
 type LockState = 'held' | 'free' | 'none';
 
 /** Maximum length of a socket address that every system accepts. Some systems cut longer ones without an error. */
 const socketPathBytesMax = 103;
 
-/** A lock's socket file has this name at first. If the final name fits the limit on socket paths, so does this. */
+/** Temporary name of a lock's socket file. It is short, so its path fits wherever the final path fits. */
 const temporarySocketName = 'new';
 
 /** Takes the lock. Returns null if the file system has no sockets or the path is too long. */

@@ -28,9 +28,9 @@ export const viewTokenParameter = 'view';
 export const recordStreamParameter = 'stream';
 
 /**
- * Decides in which role the hub accepts a connection. If the URL has a view parameter, the connection is a viewer. A
- * viewer may control the run if its header contains the control token. Any other connection is a worker, and its header
- * must contain the control token.
+ * Decides in which role the hub accepts a connection. Without a view parameter in the URL, the connection is a worker,
+ * and needs the control token in its header. With a view parameter, it is a viewer, such as a dashboard. A viewer that
+ * also sends the control token may control the run.
  *
  * `hasKey` means that the other side has proven that it knows the shared key of a multi-host cluster, so it needs no
  * token.

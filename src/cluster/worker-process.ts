@@ -126,7 +126,10 @@ export class WorkerProcess {
   }
 }
 
-/** Uses `spawn`, since the supervisor handles output and exit itself, and execa would add 2 ms for each worker. */
+/**
+ * Uses plain `spawn`, since the execa library would add 2 ms per worker. We do not need its help: the supervisor
+ * handles output and exit itself.
+ */
 function startWorker(workerPath: string): ChildProcess {
   // These certificates are for connections to other hosts. A worker connects only to this machine, so it need not load
   // them.

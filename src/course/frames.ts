@@ -15,7 +15,7 @@ export type ProgramAddress = {
   readonly own: GroupName;
 };
 
-/** Returns the address at which the relay receives a program's datagrams to its peers (programs of the same role). */
+/** Returns the address to which a program sends datagrams for programs of the same role. The relay listens there. */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =

@@ -76,7 +76,7 @@ export const harnessClusterPlan = {
 export const manualClientId = ({ values, acceptsMoreValues }: CoursePlan): NodeId | null =>
   acceptsMoreValues ? nodeInGroup('clients', values.length + 1) : null;
 
-/** Returns the learner that starts after the first client, or null. */
+/** Returns the learner that is started only after the first client has been started, or null. */
 export const lateLearnerId = ({ learners, hasLateLearner }: CoursePlan): NodeId | null =>
   hasLateLearner ? nodeInGroup('learners', learners) : null;
 

@@ -45,12 +45,12 @@ type RelayedProgram = ProgramAddress & {
 };
 
 const pollIntervalMs = 40;
-/** Where the system does not list open sockets, we assume that a program is listening after this time. */
+/** If the system does not list open sockets, we assume that a program is listening this long after its start. */
 const assumedStartDurationMs = 1_500;
 /**
- * Limits on the unread datagrams in a program's socket, well below the 200 or so small ones that a socket holds. The
- * relay's traffic is burstier than a program's, and could otherwise overflow the socket. With these limits, a program
- * loses datagrams only if it stops reading.
+ * The relay sends in bursts, which could overflow a program's socket (about 200 small datagrams). So the relay limits
+ * the unread data in the socket, both in datagrams and in bytes. A program then loses datagrams only if it stops
+ * reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;

@@ -25,9 +25,9 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * A program counts as flooding if it sends more than this many messages a second per peer. The limit is high, since
- * some programs send many heartbeats. A leader also sends each peer several messages per client request. So the limit
- * grows by `messagesPerRequestMax` for each client request in that second.
+ * A program counts as flooding if it exceeds an allowance per second and peer. The allowance has two parts.
+ * `heartbeatsPerSecondMax` is high, since some programs send many heartbeats. `messagesPerRequestMax` is added for each
+ * client request, since a leader sends each peer several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

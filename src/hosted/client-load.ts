@@ -19,7 +19,7 @@ type ClientLoadOptions = {
 
 /** Time without a change after which the final reads end, even if the answers of the nodes still differ. */
 const stableReadsDurationMs = 10_000;
-/** Time limit for nodes that do not answer after the faults. */
+/** Once the faults have ended, the clients wait this long for the nodes to answer again. */
 const recoveryTimeoutMs = 30_000;
 /** Time limit for nodes whose answers keep changing. */
 const unstableReadsTimeoutMs = 60_000;

@@ -68,9 +68,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last request that timed out. If its answer arrives during the next request, the program probably
-   * prints each answer only when its next message arrives. The id is 0 if the program sent or received any other
-   * message before the timeout; see `#handleTimeout`.
+   * The id of the last request that timed out, or 0 (see `#handleTimeout`). If the answer to that request arrives
+   * during the next request, the program is probably one request behind.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -178,8 +177,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs print an answer only when their next message arrives, so they are always one request behind. We can
-    // detect this only if the program neither sent nor received any other message before the timeout.
+    // Some programs print an answer only when the next message arrives, so they are always one request behind. A late
+    // answer suggests this only if the program had no other traffic, since any message would have released the answer.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

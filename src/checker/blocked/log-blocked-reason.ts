@@ -56,7 +56,10 @@ export class LogBlockedReason {
   private hasLeader = false;
   /** Clients with an unanswered request, by session and sequence number. */
   private pendingRequests = new Map<string, NodeId>();
-  /** Increases when a client gets an answer, and when a client sends a request while no other client waits. */
+  /**
+   * A change of this count resets the inactivity timer. Every answer counts. A request counts only if no other request
+   * is pending.
+   */
   activityCount = 0;
 
   /** Returns an independent copy. */
@@ -125,7 +128,7 @@ export class LogBlockedReason {
     return `the leader ${memberChangeBlockedText(shortOperation(change), labels)}`;
   }
 
-  /** Returns a sentence saying that too few new members have the log to complete a membership change. */
+  /** Returns a sentence saying that a membership change cannot finish until more members have the whole log. */
   #incompleteChangeSentence(view: ClusterView): string | null {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));

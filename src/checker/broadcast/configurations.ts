@@ -189,8 +189,8 @@ export class ConfigurationChecker {
 }
 
 /**
- * Returns the members that the first argument has and `other` lacks. A member that `other` lists with a different disk
- * is returned, too. The disk id `noDisk` matches any disk, since version 0.1.0 replaced some disk ids with it.
+ * Returns the `members` that are missing in `other`, or have a different disk there. In `other`, `noDisk` matches any
+ * disk, since version 0.1.0 wrote `noDisk` in place of some disk ids.
  */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {

@@ -117,9 +117,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether the value might have been submitted although no record shows it. This is possible once any client has been
-   * killed. In that case, this function also records why the verdict is 'unknown'. `found` says where the value
-   * appeared, such as 'slot 7 contains "42"'.
+   * Whether a killed client might have submitted a value without reporting it. If so, adds a reason for an 'unknown'
+   * verdict. The reason begins with `found`, such as 'slot 7 contains "42"'.
    */
   isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;

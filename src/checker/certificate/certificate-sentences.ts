@@ -18,7 +18,7 @@ import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js
 type CertificateNames = {
   /** Returns a node's label. Also accepts the member ids in a log's ballots, such as 103 for node 3. */
   readonly nodeLabel: (node: NodeId) => string;
-  /** Names a client. Clients that were started by hand may have ids of any size. */
+  /** Returns a client's label. Unlike `nodeLabel`, it never mistakes a large id, such as 103, for a member id. */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;

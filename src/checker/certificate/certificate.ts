@@ -212,7 +212,7 @@ export class DecisionCertifier {
   }
 }
 
-/** Returns the proposal with which a quorum first accepted this value, or null. */
+/** Returns the first proposal of this value that a quorum accepted, or null. */
 function firstChosenProposal(events: DecreeEvents, value: string, quorum: number): Proposal | null {
   const complete = ({ votes }: ProposalEvents): number =>
     [...votes].sort(byTime)[quorum - 1]?.atMs ?? Number.POSITIVE_INFINITY;

@@ -37,7 +37,7 @@ export type Vote = {
   readonly promised: Ballot | null;
   /** Set if the acceptor did not find that promise on its disk when it restarted. */
   readonly isPromiseForgotten?: true;
-  /** The node that received the vote, if the acceptor's own record is lost. */
+  /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
   readonly heardBy: NodeId | null;
   /**
    * Set if the acceptor recovered this vote from its disk at `atMs`. The vote was cast at an unknown time before

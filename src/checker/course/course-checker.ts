@@ -71,8 +71,8 @@ export class CourseRunChecker {
     const { subject, event } = record;
     if (event.type === 'spawned') this.#printed.delete(subject);
     if (groupOf(subject) !== 'acceptors') return;
-    // An acceptor counts as running as soon as its process is spawned, since it may vote before the record that says it
-    // is listening.
+    // An acceptor counts as running as soon as its process is spawned. It may already be voting by the time we see that
+    // it is listening.
     if (event.type === 'spawned' || event.type === 'resumed') this.#acceptors.add(subject);
     else if (event.type === 'exited' || event.type === 'paused') this.#acceptors.delete(subject);
     else return;

@@ -64,14 +64,14 @@ export class DependencyGraph {
    * Finds a path that contradicts real time: the path's last transaction was answered before its first one began.
    * Returns the edges of the path, or null if the search finds no such path.
    *
-   * In a graph with cycles the search may miss a path, but then `findCycle` finds a violation. A violation may also
-   * involve several facts of the form "A was answered before B began". This needs no separate search: such a violation
-   * always contains a path that contradicts just one of these facts.
+   * The search may miss a path if the graph has a cycle, but then `findCycle` reports the cycle. A longer
+   * contradiction, with several steps back in time, always contains one with a single step. So we look only for a
+   * single step.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // `earliest[state]` is the earliest answer time of any transaction that the search can reach from this state.
-    // `finished` lists a state after all states that it can reach, so one pass is enough.
+    // `earliest[state]` is the earliest answer time of any transaction that the search can reach from this state. One
+    // pass is enough, since a state comes after its successors in the list `finished`.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -167,7 +167,7 @@ export class DependencyGraph {
     return { component, memberCount, finished };
   }
 
-  /** Searches for the shortest path from any of the starts: first for short paths, then for longer ones. */
+  /** Searches for the shortest path from any of the starts. Raises the length limit until it finds a path. */
   #shortestPath(
     starts: readonly number[],
     rule: PathRule,

@@ -24,11 +24,11 @@ class KeyLog {
   readonly messages = new Map<number, SeenMessage>();
   /** Acknowledged messages, sorted by offset. */
   readonly acknowledged: SeenMessage[] = [];
-  /** Gaps sorted by `after`. No gap contains another gap, so the list is also sorted by `before`. */
+  /** Gaps in ascending order. No gap contains another, so their starts and their ends both ascend. */
   readonly gaps: Gap[] = [];
   /** The highest offset that a poll returned. */
   lastPolled = -1;
-  /** The offset that each client last committed, or last received as committed. */
+  /** Each client's committed offset, according to its latest commit or its latest query of committed offsets. */
   readonly committed = new Map<NodeId, number>();
   /** The highest offset that a client asked to commit. */
   highestCommit = -1;
@@ -148,10 +148,10 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks the committed offsets that a program returned. A program may return the next offset to read, so the limit is
-   * the highest offset that a client asked to commit, plus one. Without any commit, the limit is 0. A higher offset is
-   * a violation, since a client that resumed from it would skip messages. An offset that is too low only gets a remark
-   * in the verdict, since this workload allows clients to read messages again.
+   * Checks the committed offsets that a program returned. If the highest offset that any client asked to commit is 5,
+   * the program may return at most 6, the next offset to read. Without any commit, it may return at most 0. A higher
+   * offset is a violation, since a client that resumed there would skip messages. An offset that is too low only gets a
+   * remark in the verdict, since this workload allows clients to read messages again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);

@@ -96,7 +96,7 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // If records are missing, an unknown write could explain these answers.
+    // This call reports nothing if records are missing, since a lost write could explain the answers.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -290,8 +290,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Tries to cut the history just before `spans[at]`, beginning with the latest possible cut. The operations after the
-  // cut have read some set of values. `earliest` is the oldest write of any of these values.
+  // Tries to cut the history just before `spans[at]`, latest cut first. `earliest` is the oldest write that is still
+  // read after the cut, so it must be kept.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -380,8 +380,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether `one` may have seen the value written by the second argument. If `one` is a failed `cas`, the answer is no
- * when the value was certainly overwritten before the `cas` began.
+ * Whether `one` may have seen `writtenValue`. For a failed `cas`, returns false if the value was certainly overwritten
+ * before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -138,9 +138,7 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
 
 type ChainBounds = { readonly valueChain: ValueChain; readonly latestStart: number; readonly earliestEnd: number };
 
-/**
- * Orders the chains so that no operation takes effect after its answer or before its call; null if that is impossible.
- */
+/** Orders the chains so that each operation takes effect between its call and its answer. Returns null on failure. */
 function orderChains(
   chains: readonly ValueChain[] | null,
   assumptions: OrderAssumptions,
@@ -182,12 +180,12 @@ function boundsOf(
 }
 
 /**
- * Tries to place each failed `cas` in `order`, at a point where the register does not hold the value that it expected.
- * Returns null on success. Otherwise returns the `cas` whose failure the search should try to explain next.
+ * Tries to place each failed `cas` in `order`, at a point where the register does not hold the expected value. Returns
+ * null on success. Otherwise returns the `cas` whose failure the search should try to explain next.
  *
- * Normally this is the first `cas` that cannot be placed. But the search may already have a guess for it (`decided`). A
- * `cas` must be placed after every `cas` that ended before it began, so one of those may be in the way. In that case
- * the result is the first of them without a guess, if there is one.
+ * Normally this is the first `cas` that cannot be placed. If its failure already has an assumed explanation
+ * (`decided`), an earlier, non-overlapping `cas` may be in the way. So we prefer an earlier one that has no
+ * explanation yet.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -257,9 +255,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes that are worth trying. If a failed `cas` expected a write's value, the write is
-    // always tried (`told`). No operation mentions the other writes' values, so trying the earliest (`first`) is
-    // enough.
+    // Picks the unanswered writes to try. `told` has every write whose value some failed `cas` expected. The rest are
+    // interchangeable, since no operation mentions their values. So we try only the earliest, `first`.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -1,8 +1,8 @@
 /**
- * Checks transactions (`txn-list-append`, `txn-rw-register`) for Adya's anomalies: a history fits a consistency model
- * unless some transactions depend on each other in a cycle. Each value is written to a key only once, so a read shows
- * which write it saw. Reading a list also shows the order of its writes. For a register, the order of two writes is
- * known only if the later transaction read the register before writing it.
+ * Checks transactions (`txn-list-append`, `txn-rw-register`) for Adya's anomalies, which are mostly cycles of
+ * dependencies between transactions. Each value is written to a key only once, so a read shows which write it saw.
+ * Reading a list also shows the order of the appends. For a register, the order of two writes is known only if the
+ * later transaction read the register before writing it.
  */
 import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../paxos/hosted.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -308,7 +308,7 @@ export class TransactionChecker implements WorkloadChecker {
     return `(a transaction sent ${route}) ${told.join(', then ')}; it is ${result}`;
   }
 
-  /** Describes the result of a read. `value` is the value of its step, which for a list is only the last element. */
+  /** Describes the result of a read. For a list, `value` is only the last element. */
   #readResultText(value: string | null): string {
     if (value === null) return 'nothing';
     return `${this.hasLists ? 'a list ending in ' : ''}${shortenedText(value)}`;
@@ -339,8 +339,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes have no known order, sorted by call time. If the key holds
-     * a list, this includes only unread appends, since a read shows the order of the elements.
+     * For each key, the committed transactions whose writes have no known order, sorted by call time. An append that
+     * was read is left out, since the read shows its position in the list.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -386,7 +386,10 @@ export class TransactionChecker implements WorkloadChecker {
     return outcome === 'done' || (outcome === 'open' && steps.some(({ key, value }) => key.places.has(value ?? '')));
   }
 
-  /** Links the writers of successive elements. Writers whose elements were never read come after all others. */
+  /**
+   * Adds a dependency from the writer of each list element to the writer of the next. The writers of `unread` elements
+   * go at the end of this chain.
+   */
   #linkList(key: KeyHistory, unread: readonly Transaction[], link: LinkFunction): void {
     if (!this.hasLists) return;
     let lastDone: Transaction | undefined;
@@ -409,8 +412,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Returns the writer of the next element, ignoring elements of aborted transactions. Returns undefined if no later
-   * element was read.
+   * Returns the writer of the element that follows `value` in the key's list, skipping aborted transactions. Returns
+   * undefined if no read has shown such an element.
    */
   #nextInList({ order, places, writers }: KeyHistory, value: string | null): Transaction | undefined {
     const from = value === null ? 0 : (places.get(value) ?? order.length) + 1;
@@ -527,8 +530,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Describes each dependency of a cycle, and the order that follows from it. With `isBackInTime`, `cycle` is a path
-   * whose last transaction was answered before its first one began.
+   * Describes each dependency of a cycle, and the order that follows from it. With `isBackInTime`, real time closes the
+   * cycle: the dependencies lead from A to B, but B was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);
@@ -569,7 +572,7 @@ type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Depen
 const anomalyReference = (name: string, code: string): string =>
   `(this is called ${name}, or ${code}; see docs/hosting.md)`;
 
-/** Returns the anomaly's name in Adya's classification of isolation anomalies, in parentheses. */
+/** Names the cycle's anomaly in parentheses, such as "(this is called write skew, or G2; ...)". */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
   if (overwrites > 1) return anomalyReference('write skew', 'G2');

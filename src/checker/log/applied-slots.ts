@@ -37,9 +37,9 @@ export type ReportedSnapshot = {
 };
 
 /**
- * The reference state for a slot, with which later reports are compared. It is the first state that a replica reported,
- * unless the checker has computed the state itself. A computed state has null as `origin.node` in its evidence. Its
- * text is not kept, since the text may be long.
+ * The reference state for a slot: later reports are compared with it. A state that the checker computed itself takes
+ * priority; otherwise the first reported state is used. For a computed state, `origin.node` is null. So is `text`,
+ * which could be long.
  */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 

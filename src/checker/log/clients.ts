@@ -113,9 +113,8 @@ export class ClientChecker {
   }
 
   /**
-   * Judges decided commands that this client has never reported sending. `origin` is the client's latest reported step,
-   * and only commands executed before that step are judged. A client reports its steps in order, so a report of sending
-   * such a command would have arrived by now.
+   * Judges this client's commands that were executed before `origin`, its latest reported step, but have no reported
+   * call. A client reports its steps in order, so those calls can no longer arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -198,7 +197,7 @@ export class ClientChecker {
     const { command, slot } = executed;
     const asked = this.#sessions.get(command.session)?.get(command.sequence);
     if (asked === undefined) {
-      // No replica has reported this slot as applied, so no answer depends on the command.
+      // Skip the command if no replica has applied its slot yet, since no client can have seen its effect.
       if (!executed.isReported) return;
       if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);

@@ -209,8 +209,8 @@ function createAppModel(app: AppName): SequentialModel {
 // linearization (2017).
 //
 // An unanswered operation may take effect at any time, or never. So the search keeps all possible states of the object.
-// For each state, it also keeps the unanswered operations that have already taken effect. Whenever all operations are
-// answered, the states alone are enough, and earlier events can be dropped.
+// Each state notes which unanswered operations it includes. Whenever all operations are answered, the search drops the
+// earlier events and continues from these states.
 
 /** An object that executes one operation at a time. A state is a text, and equal states have equal texts. */
 export type SequentialModel = {
@@ -239,9 +239,7 @@ export class LinearizabilitySearch {
   #spent = 0;
   finding: LinearizabilityResult = 'linearizable';
 
-  /**
-   * The search gives up after trying `budget` operations. The count is reset whenever no call is waiting for an answer.
-   */
+  /** The search gives up after `budget` tries. It gets a fresh budget whenever all operations are answered. */
   constructor(
     private readonly model: SequentialModel,
     private readonly budget: number,

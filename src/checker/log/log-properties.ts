@@ -23,7 +23,7 @@ import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLe
 import { PhaseOne } from './phase-one.js';
 import { AppliedSlots, type ReportedSnapshot } from './applied-slots.js';
 
-/** The checks that wait for further reports are repeated after this number of reports. */
+/** Some checks cannot finish until more reports arrive. They are retried once per this many reports. */
 const reportsPerReview = 16;
 
 type LogPropertiesOptions = {
@@ -195,7 +195,7 @@ export class LogProperties {
     this.chosenValues.markConfigurationsKnownBelow(this.appliedSlots.highestAppliedSlot + 1 + this.#window);
   }
 
-  /** Records that a node has compacted all slots below `slot`. A snapshot must contain them. */
+  /** Checks that a node which compacts the slots below `slot` has a snapshot of them. */
   recordCompaction(node: NodeId, slot: Slot, origin: EvidenceRecord): void {
     const acceptor = this.acceptors.currentAcceptor(node);
     if (acceptor === null || slot <= acceptor.snapshotBelow) return;
@@ -215,7 +215,10 @@ export class LogProperties {
     );
   }
 
-  /** Whether both quorums are possible: enough members of the newest configuration still have their listed disks. */
+  /**
+   * Whether the newest configuration can form both a phase-1 and a phase-2 quorum. A member whose disk was replaced
+   * does not count.
+   */
   hasQuorums(): boolean {
     const { latest } = this.configurations;
     if (latest === null) return false;
@@ -242,7 +245,7 @@ export class LogProperties {
     this.reviewPendingEvidence(false);
   }
 
-  /** Repeats the waiting checks. `isOver` is true at the end of the trace. */
+  /** Retries the checks that were waiting for more reports. `isOver` is true at the end of the trace. */
   reviewPendingEvidence(isOver: boolean): void {
     this.pendingQuorums.reviewPendingQuorums(isOver);
     this.promiseCrossCheck.reviewPendingPromises(isOver);

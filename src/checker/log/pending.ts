@@ -19,7 +19,7 @@ import { getOrAdd, keepNewest } from '../../paxos/update.js';
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
-  /** The latest report of each node. A node that has ended reports nothing more. */
+  /** The latest report of each node. If a node has exited, `#lastSupervisorReport` is used instead. */
   readonly #lastReports = new Map<NodeId, EvidenceRecord>();
   /** Incarnations that ended and have no successor yet. */
   readonly #gone = new Map<NodeId, number>();
@@ -56,8 +56,8 @@ export class ReportTimes {
   }
 
   /**
-   * Whether the node has reported all its steps up to the time of `before`. False if `before` and the node's latest
-   * report were timed by clocks that cannot be compared.
+   * Whether the node has reported well after the given record, so that no older step can still arrive. False if the
+   * report and the record were timed by clocks that cannot be compared.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;

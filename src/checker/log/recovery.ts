@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // Skipped for a hand-started node. Its boot record may be a state dump, made when the dashboard attached, rather than
-  // the real disk content. A dump may omit persisted records.
+  // The disk of a hand-started node is not checked. Its boot record may be only a state dump for a newly attached
+  // dashboard, and a dump may omit persisted records.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // A missing promise record is a violation, since the acceptor had reported it as written. A vote on the disk with an
-  // equal or higher ballot implies the same promise, but does not excuse the missing record.
+  // Losing a persisted promise record is a violation, even if a vote on the disk has an equal or higher ballot and so
+  // implies the promise.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;

@@ -148,8 +148,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the operation ended a session for the second time, and got the expected answer. Version 0.1.0 let a user
-   * end a session twice. Replicas answer the second request without putting it in a slot.
+   * Whether the operation ended a session for the second time, and got the expected answer. Such a request gets its
+   * answer without taking a slot. It occurs because version 0.1.0 let a user end a session twice.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -176,8 +176,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read gives this result in the state before slot `from`, or in any later state. Returns null if the
-   * state before `from` is no longer stored.
+   * Whether the read gives this result at any point from just before slot `from` until now. Returns null if the stored
+   * states do not reach back that far.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;

@@ -182,7 +182,7 @@ export class SlotRunChecker {
     if (event.type === 'reporting') this.#found(subject, subjectIncarnation);
     if (event.type !== 'exited' && event.type !== 'not-reporting') return;
     this.logProperties.reportTimes.recordProcessExit(subject, subjectIncarnation);
-    // A node that stopped normally has reported everything.
+    // After a clean exit, none of the node's reports are lost.
     if (event.type === 'exited' ? event.code === 0 : event.how === 'left') return;
     this.logProperties.acceptors.recordKill(subject, subjectIncarnation);
     if ((this.#latestJudged.get(subject) ?? 0) >= subjectIncarnation) this.#protocolChecker.observeKill(subject);
@@ -194,9 +194,8 @@ export class SlotRunChecker {
   }
 
   /**
-   * For a hand-started node: whether this is the first incarnation that the dashboard has seen. The node's `reporting`
-   * record names that incarnation, but may arrive after the node's first reports. Until it arrives, any incarnation
-   * counts as the first.
+   * For a hand-started node: whether this is the first incarnation that the dashboard has seen. We learn which one was
+   * first from the `reporting` record, which may arrive late. Until then, every incarnation counts as the first.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
@@ -295,7 +294,7 @@ class ProgressChecker {
  * resends takes only a small part of this time.
  */
 const operationWaitMaxMs = 30_000;
-/** A gap between two records counts as at most this long. */
+/** Each record adds at most this much to the measured time, however long ago the previous record was. */
 const recordGapMaxMs = 500;
 
 export class FaultFreeTime {

@@ -26,9 +26,9 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Without a quorum, the latest vote, or null if there is none. */
   lastVote: EvidenceRecord | null;
-  /** The number of `voters` up to and including `lastVote`. The evidence leaves out those who voted later. */
+  /** The length of `voters` when `lastVote` was counted. The evidence leaves out later voters. */
   votesAtLastVote: number;
-  /** Whether the check of this proposal against the leader's phase 1 is done (or impossible). */
+  /** Whether we have checked that the leader's phase 1 allows this value. Also true if we cannot check it. */
   isProposalJudged: boolean;
   /** Set once this value was reported as a second chosen value, so that a recount does not report it again. */
   isConflictReported?: true;
@@ -58,8 +58,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * A slot may be applied before the records of its votes arrive. We then keep the slot's full history until the log has
- * grown by this many slots more than `liveSlotsMax`. Even the fastest log needs a few seconds for that.
+ * A slot may be applied before the records of its votes arrive. Its full history is then kept for this many extra
+ * slots. Even the fastest log needs a few seconds to grow that much.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -186,8 +186,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The configurations of all slots below this one are known. A membership change takes effect only `window` slots
-   * after its own slot. So the configurations are known for `window` slots beyond the highest applied slot.
+   * For every slot below this number, we know which configuration applies. The number is `window` slots ahead of the
+   * applied log, since a membership change takes `window` slots to come into effect.
    */
   #configurationsKnownBelow = 0;
 
@@ -199,7 +199,7 @@ export class ChosenValues {
     private readonly onChosen: (history: SlotHistory) => void,
   ) {}
 
-  /** Records that the configurations of slots below this one are known. */
+  /** Records that we know which configuration applies to each slot below `slot`. */
   markConfigurationsKnownBelow(slot: number): void {
     if (slot > this.#configurationsKnownBelow) this.#configurationsKnownBelow = slot;
   }

@@ -272,8 +272,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether `value` is the value chosen in this slot of a broadcast. Always false in a replicated log. Only in a
- * broadcast may an acceptor's promise list a decided value that the acceptor never voted for.
+ * Whether `value` is the value chosen in this slot of a broadcast. In a broadcast, a promise may include a decided
+ * value that the acceptor never voted for. A replicated log does not allow that, so there the result is always false.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -345,7 +345,7 @@ function inferLostReport(
       for (const [index, value] of message.values.entries()) {
         const slot = slotPlus(message.first, index);
         const candidate = logProperties.recordProposal(message.ballot, slot, digestOfText(value), value, record);
-        // The proposal cannot be checked: no record shows which promises its sender had received.
+        // Skip the check of this proposal, since no record shows which promises its sender had received.
         if (candidate !== null) candidate.isProposalJudged = true;
       }
       break;
@@ -359,8 +359,8 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that a message told `receiver` that all slots under `below` are decided. The checker may not have seen the
- * votes yet: the trace of the node that counted them is lost, and the acceptors' reports may still be on their way.
+ * Records that `receiver` knows of decisions up to slot `below` (exclusive). Used when the node that counted the votes
+ * has lost its trace. The checker may not have seen those votes yet, since the acceptors' reports can arrive later.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

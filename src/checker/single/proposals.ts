@@ -168,9 +168,9 @@ function quorumEvidence(
   );
 }
 
-// Chosen-means-quorum: if a proposer considers its proposal chosen, a phase-2 quorum of acceptors has accepted it in
-// this ballot. Learned-means-chosen: the same is true for a learner that counts votes. If a node received a decision in
-// a message, another node must have known this decision before.
+// Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it in this ballot.
+// Learned-means-chosen has two parts. A learner that counts votes needs a phase-2 quorum, too. A node may learn a
+// decision from a message only if another node already knew the decision.
 
 export function judgeQuorum(
   violations: Violations,
@@ -352,5 +352,5 @@ export class ValidityChecker {
   }
 }
 
-/** At most this many values without a known submitter are listed. A single one makes the verdict 'unknown'. */
+/** Limit on the listed values without a known submitter. Even one such value makes the verdict 'unknown'. */
 const untraceableValuesMax = 16;

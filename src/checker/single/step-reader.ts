@@ -114,8 +114,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // A node that has lost its original disk must not vote at all, so its promises and votes are not checked here.
-    // `#send` reports a violation if it sends any.
+    // Skips a node that has lost its original disk. Any promise or vote that it sends is a violation, which `#send`
+    // reports.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {

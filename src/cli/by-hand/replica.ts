@@ -321,8 +321,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` means that the replica got the list from its disk or from another
- * replica. Otherwise the replica has just helped to form the cluster, so it knows that all members are running.
+ * Returns the line that lists the members. `isTold` is false if this replica has just helped to form the cluster. Only
+ * then does it know that all members are running. A list from its disk or from another replica does not show that.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

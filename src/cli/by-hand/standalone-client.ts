@@ -44,7 +44,7 @@ export type StandaloneClient = {
   readonly configFile: string;
   readonly requestLog: ClientRequestLog;
   readonly timeoutMs: number | null;
-  /** The name before the user's messages in the chat; null for other apps. */
+  /** The user's name, shown in front of their chat messages; null for other apps. */
   readonly chatName: string | null;
   /** Handles a line that the user typed. */
   submitLine(line: string): void;
@@ -139,8 +139,8 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
 // answered, and how long it took.
 
 /**
- * Normal reasons for refused datagrams, which are not reported. After a restart, some datagrams may still be for the
- * previous process. The network may also duplicate a datagram.
+ * Refusals that are normal, and so are not reported. After a restart, some datagrams may still be for the previous
+ * process. The network may also duplicate a datagram.
  */
 const expectedRefusals: ReadonlySet<DatagramRefusalReason> = new Set(['earlier start', 'repeated']);
 
@@ -156,8 +156,8 @@ export type AnsweredRequest = {
 export type ClientListener = {
   onAnswered(answer: AnsweredRequest): void;
   /**
-   * Called when a replica does not answer and the client tries another one. Repeated failovers from the same replica
-   * are left out until the client gets an answer.
+   * Called when a replica does not answer and the client tries another one. Called at most once per silent replica,
+   * until the client gets an answer.
    */
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */
@@ -186,8 +186,8 @@ export type ClientRequestLog = {
 };
 
 /**
- * Classifies operations. A read needs no session at the replicas. A background operation, such as a poll for chat
- * messages, is sent by the client on its own, not by the user.
+ * Classifies operations. A read changes nothing, so it needs no session at the replicas. A background operation is one
+ * that the user did not type, such as a poll for chat messages.
  */
 export type OperationClassifier = {
   readonly isRead: (operation: string) => boolean;

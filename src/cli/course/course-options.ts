@@ -16,7 +16,7 @@ export type CourseOptions = {
   readonly configFile: string;
   readonly logLevel: (typeof sentenceLevels)[number];
   readonly acceptorsMax: number;
-  /** Address of the network interface. Null: the configuration file contains it. */
+  /** Address of the network interface. If null, the address comes from the configuration file. */
   readonly interface: string | null;
   readonly timeToLive: number | null;
   readonly lossRatio: number;

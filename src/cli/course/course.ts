@@ -1,6 +1,6 @@
 /**
- * Runs one node of an atomic broadcast as the course's harness calls it: ROLE ID CONFIG. Clients read values from
- * standard input, and learners print them to standard output.
+ * Runs one node of an atomic broadcast. The course's harness passes the arguments ROLE ID CONFIG. Clients read values
+ * from standard input, and learners print them to standard output.
  */
 import { randomBytes } from 'node:crypto';
 import { noFault } from '../../faults/settings.js';

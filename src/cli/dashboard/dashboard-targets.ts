@@ -16,13 +16,13 @@ export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
   /** If `to` is a preset, returns its overrides (`key=value`) other than pace and seed. Otherwise returns []. */
   runOverridesOf(to: HomeTarget): readonly string[];
-  /** Prints where recordings were saved. Returns `code`, or another exit code if a recording is incomplete. */
+  /** Prints where recordings were saved. Returns the given exit code, unless a recording is incomplete. */
   reportRecordings(code: number): number;
 };
 
 /**
- * `named` is the preset on the command line. The options apply only to this preset. If `named` is null, the options
- * apply to every preset.
+ * Creates the opener for whatever the user picks in the dashboard. If the command line named a preset (`named`), the
+ * overrides in `options` apply only to that preset. Otherwise they apply to every preset.
  */
 export function createTargetOpener(
   named: string | null,

@@ -5,8 +5,8 @@ import type { Installation } from '../installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // This clean-up process (guard) only restores the terminal, so its early exit needs no warning; each run has a
-  // separate guard that ends the run's processes.
+  // No warning is needed if this clean-up process exits early, since it only restores the terminal. The nodes of a run
+  // have their own clean-up process.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

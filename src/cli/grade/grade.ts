@@ -176,7 +176,7 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // If the time limit ended an attempt, its result counts only if more time could not have changed it.
+  // After the time limit, only a pass or a conclusive failure counts. Any other attempt might have needed more time.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -228,9 +228,8 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Repeats a test that failed while other software kept the machine busy. Such a failure may not be the programs' fault:
-// on a busy machine, they time out on peers that are merely slow. A failure that more time could not have prevented is
-// final, and the test is not repeated.
+// Repeats a test that failed while other software kept the machine busy. On a busy machine, even correct programs time
+// out on peers that are merely slow. A test is not repeated if its failure has nothing to do with time.
 
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */

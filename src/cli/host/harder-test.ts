@@ -14,7 +14,7 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- * Returns no lines if a fault was injected, or if the user asked only for latency or loss, and that fault did occur.
+ * Returns no lines if a partition, pause or restart occurred. Without `--nemesis`, latency or loss is enough, too.
  */
 export function harderTestLines(
   words: readonly string[],

@@ -73,7 +73,7 @@ const withOwnDefault = (option: Option): Option =>
     ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')
     : option;
 
-/** Options of Maelstrom that select what is logged. Here each of them selects a log level. */
+/** Maelstrom's logging flags. We accept them, and map each one to a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };
 
 /** Options that are valid only with --bin, and options that are valid only with --course. */

@@ -41,8 +41,8 @@ export type HostedNodeOptions = {
 type HarnessMessage = { readonly src: string; readonly dest: string; readonly body: MessageBody };
 
 /**
- * The lowest port number for clients, above the ports of all replicas. These ports are not real: the numbers only
- * identify receivers.
+ * The first port number for clients, higher than any replica's port. A client's port is not real: the number only
+ * identifies the client.
  */
 const firstVirtualClientPort = 100_000;
 

@@ -53,7 +53,7 @@ export async function runHuntCommand(
       ...{ bin: own.bin, programArguments: own.programArguments, concurrency: { count: clientCount, isEach: false } },
       ...{ workload: schedule?.workload ?? own.workload, nodeCount: schedule?.nodeCount ?? own.nodeCount },
       ...{ rate: 0, latency: 0, latencyDist: 'constant', loss: 0, nemesis: [], nemesisInterval: 0, topology: 'total' },
-      // With only two keys, most requests of a schedule use the same key, and the final read covers all keys.
+      // Two keys are few enough that requests often share a key, and that the final read covers every key.
       ...{ consistencyModels: own.consistencyModels, keyCount: 2, maxTxnLength: 4, maxWritesPerKey: 1_000 },
     },
     options,

@@ -92,7 +92,7 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // The recording must be saved before the cluster is closed.
+  // Lets the checker catch up before closing, since the recording is kept only if a violation is found by then.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;

@@ -14,7 +14,7 @@ import { runPageText } from '../recordings/export-page.js';
 import type { Lecture, LectureStep } from './lecture.js';
 
 /**
- * Writes an SVG for each step, which shows the events since the previous step. Returns the reason for a failure, or
+ * Writes one SVG per step. Each SVG shows the events since the previous step. Returns the reason for a failure, or
  * null.
  */
 export function writeFigures(folder: string, { title, steps }: Lecture): Promise<string | null> {
@@ -28,7 +28,7 @@ export function writeFigures(folder: string, { title, steps }: Lecture): Promise
   return writeFiles(folder, files);
 }
 
-/** Returns the rows and the caption of a step. The caption is a new violation, or else the step's last event. */
+/** Returns a step's rows and caption. The caption names a violation found in this step, or else the last event. */
 function figureOf({ records, event }: LectureStep, previous: LectureStep | undefined) {
   const [run] = records;
   if (run?.kind !== 'run') throw new Error('expected a run record first');

@@ -50,8 +50,8 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
 });
 
 /**
- * Returns a guide step for each scenario command that caused events. A step's text is the scenario's comments since the
- * previous step, followed by a sentence about the command.
+ * Returns a guide step for each scenario command that caused events. The guide step shows the scenario comments that
+ * have not been shown yet, and then a sentence about the command.
  */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
@@ -102,8 +102,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. The answer rests
- * on one or more Paxos rules, numbered from 1. The nodes break rule `withoutRule`; if it is 0, they follow all rules.
+ * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. Each question has
+ * a list of Paxos rules. `withoutRule` picks the rule that the nodes break: 1 for the first, or 0 for none.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,

@@ -37,8 +37,9 @@ const reportFileSchema = v.object({
   fewestEvents: v.nullable(countSchema),
   decrees: countSchema,
   repeated: countSchema,
-  /** Number of seeds that reached each coverage goal ("sometimes" assertion). */
+  /** Names of the coverage goals ("sometimes" assertions). */
   sights: textsSchema,
+  /** How often each goal was reached, summed over all seeds. */
   sightings: v.record(textSchema, countSchema),
   failed: countSchema,
   /** The failures of the lowest seeds, as text. */
@@ -178,7 +179,7 @@ function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string |
   return `for the seeds ${one.first}..${one.last}, not ${other.first}..${other.last}`;
 }
 
-/** Returns why two reports cannot be added up, or null. The text describes `one`, after the words "a report". */
+/** Returns why two reports cannot be added up, or null. The reason completes the sentence "`one` is a report ...". */
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   if (one.command !== other.command) return `written by "${one.command}", not "${other.command}"`;
   return one.core === other.core ? null : 'written by another version of paxos-tui';

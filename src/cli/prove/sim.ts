@@ -207,8 +207,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     if (options.json === true) lines.push(recordingLine(record));
     else if (mode !== 'strokes') lines.push(...traffic.formatRecord(record));
   };
-  // The signal listener is installed only after the simulation, so that ctrl-c works during it. The simulation blocks
-  // the event loop, so a listener could not run. Without a listener, a signal ends the program at once.
+  // The simulation blocks the event loop, so a signal listener could not run during it. We install the listener only
+  // afterwards. Until then, ctrl-c has its default effect and ends the program at once.
   const trial = seedRunners[mode]({ preset, seed, createMachine, onRecord, ...faultProfilesOf(preset) });
   progress.clear();
   const interruption = watchForInterruption();

@@ -37,8 +37,8 @@ export type CheckReport = {
 };
 
 /**
- * Result of a replay: whether the core of this program returns the recorded effects for the recorded inputs. The
- * verdict on the properties does not depend on this result.
+ * Result of a replay, which feeds the recorded inputs to our Paxos code (the core) and compares the effects with the
+ * recorded ones. The verdict on the properties does not depend on this result.
  */
 export type ReplayFinding = {
   /**

@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked at once. A worker also sends this many records at once. */
 const recordsPerBatch = 500;
 /**
- * After a series of stop requests, records are held back until we know whether the series was the final shutdown. If
- * more than this many records follow, the run has evidently continued, and the held records are printed.
+ * Maximum number of records that `TeardownDetector` holds back after a stop request. If more records follow, the run
+ * has evidently continued, so the request was not part of the final shutdown.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -80,7 +80,7 @@ class TeardownDetector {
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the first stop request in the latest series. */
+  /** Sequence number at which the latest series of stop requests began. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -90,7 +90,7 @@ class TeardownDetector {
   add(record: TraceRecord): void {
     if (record.node === null) {
       const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // A new series of stop requests begins. A series ends at the first supervisor record that is not a stop request.
+      // A stop request begins a new series, unless the supervisor's previous record was a stop request, too.
       if (isEnding && !this.#wasEnding) {
         this.#release();
         this.#held = [];
@@ -103,8 +103,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // A shutdown is a series of stop requests, so we assume that the final series was the shutdown. We cannot assume
-    // this if the recording is cut short, or if more than `heldRecordsMax` records followed (`#held` is then null).
+    // The last series of stop requests counts as the shutdown, with two exceptions: the recording is cut short, or the
+    // run went on for more than `heldRecordsMax` records (`#held` is then null).
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but does not update the explanation of why nothing is decided. Used for the end record that we make up
-   * for a truncated recording.
+   * Passes a record to the certifier and the judge only. Used for the end record that we make up for a truncated
+   * recording, since that record must not affect `#finalReason`.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

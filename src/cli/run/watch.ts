@@ -75,7 +75,7 @@ export function watchSession(
       ? tracePrinter
       : createRunPrinter(options, !isRecorded);
   let preset: Preset | null = null;
-  /** Address of the cluster. Null for a simulation, which ends without stopping its nodes. */
+  /** Address of the cluster. Null means a simulation, which has no shutdown phase. */
   let url: string | null = null;
   let ownFault: string | null = null;
   let isOver = false;
@@ -96,9 +96,8 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may end in the middle of the shutdown. So if the preset's expected outcome held before the
-      // shutdown, we report that result. The exception is a later failure other than a timeout (`inTime` ignores
-      // timeouts).
+      // The recording may end in the middle of the shutdown. If the expected outcome held before the shutdown, we
+      // report that result. Only a later failure in `inTime`, which ignores timeouts, overrides it.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -112,9 +111,8 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // `beforeEnd` saves the result from just before the shutdown, since that is the result to report. In the trace,
-        // a shutdown is a series of `ending` records with no other supervisor record in between. A user can cause such
-        // a series too, so only the latest one counts.
+        // Saves the result in `beforeEnd` before the shutdown takes nodes away. The shutdown is the last series of
+        // consecutive `ending` records of the supervisor. Earlier series come from a user who stopped nodes.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -134,9 +132,9 @@ export function watchSession(
 }
 
 /**
- * Chooses which result to report when nodes stop one after another: the one saved at an earlier stop (`before`), or the
- * current one (`now`). Normally `before` wins, since we want the result from before the shutdown took any node away.
- * But the earlier stop may have been the user's, with the expected outcome reached only afterwards. Then `now` wins.
+ * Chooses which result to report when nodes stop one after another. Normally the result saved at an earlier stop
+ * (`before`) wins, since more nodes were running then. The current result (`now`) wins if the expected outcome was
+ * reached in between, as can happen after a user stops a node.
  */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
