@@ -127,8 +127,8 @@ export class HostedRun {
   }
 
   /**
-   * Warns once that an unanswered request may be due to a busy machine. `advice` is added if the hosted programs
-   * themselves use all processors.
+   * Warns that a busy machine may be the reason for an unanswered request. Only the first warning is shown. `advice` is
+   * added if the hosted programs themselves use all processors.
    */
   noteProcessorShortage(advice: string): void {
     const { shortage } = this.#load;

@@ -29,8 +29,8 @@ export class MachineLoad {
   #last: ProcessorTimes | null;
   #lastMs: number;
   /**
-   * Speed of the load-adjusted clock. It is the share of processor time that the programs could use between the last
-   * two readings.
+   * How fast the load-adjusted clock runs, compared with real time. For example, 0.7 if other software took 30% of the
+   * processor time away from the programs between the last two readings.
    */
   #clockSpeed = 1;
   #loadAdjustedMs = 0;
@@ -108,10 +108,7 @@ type ProcessEntry = {
 
 /** Returns a function that reads the times from /proc. On systems other than Linux that function returns null. */
 export function createProcessorReader(): () => ProcessorTimes | null {
-  /**
-   * Unix session ids of the processes that this program started. They identify a process even after its parent has
-   * exited.
-   */
+  /** Unix session ids of our descendants. With these ids we still find a descendant whose parent has exited. */
   const sessions = new Set<number>();
   return () => {
     if (process.platform !== 'linux') return null;

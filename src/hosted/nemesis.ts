@@ -29,7 +29,7 @@ export function runNemesis(options: {
   const delayMs = random.between(Math.round(intervalMs / 2), Math.round(intervalMs * 1.5));
   schedule(delayMs, () => {
     if (!isActive()) return;
-    // A request may be refused, since the user may have made the same change or the opposite one.
+    // Refused requests are ignored. For example, the user may already have killed the node that we want to kill.
     void Promise.all(nemesis.nextFault().map(request)).then(() => runNemesis(options));
   });
 }

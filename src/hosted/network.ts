@@ -25,7 +25,7 @@ export type HostedEnvelope = {
   readonly src: string;
   readonly to: NetworkParticipant;
   readonly body: MessageBody;
-  /** The text of the body, if possible as its sender wrote it. */
+  /** The body as JSON text. The sender's own formatting is kept where possible. */
   readonly text: string;
 };
 

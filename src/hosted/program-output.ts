@@ -55,7 +55,7 @@ export function createProgramOutput(options: {
 }): ProgramOutput {
   let lastError = '';
   let linesSinceError = Number.POSITIVE_INFINITY;
-  /** Number of lines in the current window. */
+  /** Number of lines printed by the program in the current period of `lineWindowMs`. */
   let count = 0;
   const print = (lines: readonly string[]): void => {
     if (lines.length > 0) options.print(lines.map((line) => truncateText(line, lineLengthMax)));

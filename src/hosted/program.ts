@@ -188,8 +188,9 @@ export class Program {
   }
 
   /**
-   * Returns a hint for the warning that the program prints nothing. Hosted programs do not inherit PYTHONUNBUFFERED.
-   * The hint is empty unless the user has set this variable and the program runs Python.
+   * Returns a hint about Python's output buffering, for the warning that a program prints nothing. The hint is for
+   * users who have set PYTHONUNBUFFERED, which hosted programs do not inherit. Returns '' if that variable is not set,
+   * or if the program does not run Python.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';

@@ -1,7 +1,7 @@
 /**
- * Finds the addresses at which this host reaches the replicas in a configuration file. On many systems a host's own
- * name has a loopback address (`127.0.1.1 alice` in /etc/hosts), which other hosts cannot reach. Such a name is
- * replaced by the address from which this host sends to the other hosts.
+ * Resolves the replicas' host names to addresses. Our own name needs special care: many systems map it to a loopback
+ * address (`127.0.1.1 alice` in /etc/hosts), which other hosts cannot reach. In that case we use the source address of
+ * our outgoing datagrams instead.
  */
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';

@@ -57,8 +57,8 @@ type SenderState = {
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
-   * When this sender's latest datagram arrived, measured by a running count of datagrams from all senders. If there are
-   * too many senders, the one with the lowest value is forgotten.
+   * Logical time of this sender's latest datagram. The time advances with each datagram from any sender. If there are
+   * too many senders, the least recently heard sender is forgotten.
    */
   lastUsed: number;
 };

@@ -67,8 +67,9 @@ const payloadBytesOf = (datagramBytes: number): number => datagramBytes - header
 const noticePartCount = 255;
 
 /**
- * Each peer has two bounded queues. Outgoing datagrams wait until we know the peer's incarnation id. Incoming split
- * datagrams wait for their missing parts. If a queue is full, its oldest datagram is dropped.
+ * Limits of each peer's two queues. A full queue drops its oldest datagram.
+ * - Waiting: outgoing datagrams. Their header needs the peer's incarnation id, which we do not know yet.
+ * - Partial: incoming datagrams that still lack some of their parts.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -97,7 +98,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  /** `turn` picks the entry to reuse, round-robin, when `peers` is full. `received` counts datagrams. */
+  // When `peers` is full, its entries are reused round-robin, with `turn` as the counter. `received` counts datagrams.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(

@@ -17,14 +17,14 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may build only on schedules whose number is lower by at least this much. For example, schedule 20 may
- * build on schedules 0 to 4. So 16 schedules can run in parallel and finish in any order, and a seed still gives the
- * same search on every machine.
+ * Number of schedules that can run in parallel. A schedule never reuses commands of the 15 schedules just before it,
+ * since they may still be running. So a seed gives the same search on every machine, whichever schedule finishes first.
  */
 export const scheduleDistance = 16;
 
 /**
- * Two or three proposals are enough to violate agreement. Logs and transactions show a bug only after many requests.
+ * Maximum number of requests in a schedule. A few proposals are enough to violate agreement, but logs and transactions
+ * show a bug only after many requests.
  */
 const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
 

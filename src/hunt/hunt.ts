@@ -43,8 +43,8 @@ export type Habits = {
 /** Time without output after which a program counts as permanently silent. */
 const patienceMs = 5_000;
 /**
- * Shortens `patienceMs` once we know how slow a program's timers are. If idle programs took at most 100 ms to send a
- * message on their own (`longestPauseMs`), we wait only 4 * 100 ms from then on.
+ * Once we have measured a program's longest pause (`longestPauseMs`), we wait at most this many times as long for its
+ * next message. That is often much shorter than `patienceMs`.
  */
 const patiencePauses = 4;
 /**
@@ -132,9 +132,9 @@ export class Hunt {
   }
 
   /**
-   * Plays schedules until one fails or `isOver` returns true. Resolves with the schedules that failed, the shortest
-   * first. After the first failure the search plays `furtherSchedules` more, since some failures can be reduced much
-   * further than others.
+   * Searches for failing schedules, and resolves with them sorted by length. The search ends when `isOver` returns
+   * true, or `furtherSchedules` schedules after the first failure. The extra schedules may find a failure that is
+   * easier to shrink.
    */
   async search(isOver: () => boolean, onSchedule: (count: number) => void): Promise<readonly FailedSchedule[]> {
     const results: (PlayedSchedule | null)[] = [];

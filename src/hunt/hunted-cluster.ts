@@ -33,9 +33,9 @@ export type HuntedProgram = {
   /** The working folder, with a subfolder for each node of each cluster. */
   readonly folder: string;
   readonly environmentMarker: string;
-  /** Once all programs are idle, how long to wait for one to send a message on its own, such as when a timer fires. */
+  /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
-  /** The longest wait so far until an idle program sent a message on its own. 0 if this has not happened yet. */
+  /** The longest time that we have waited for a spontaneous message. 0 until the first one arrives. */
   longestPauseMs: number;
 };
 

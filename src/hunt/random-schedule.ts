@@ -106,7 +106,7 @@ export async function playRandomSchedule(
   // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
-  /** If true, nodes with a pending request are not killed. If they always were, few clients would get an answer. */
+  /** If true, nodes with a pending request are not killed. Usually true, or few clients would get an answer. */
   const sparesBusyNodes = !isLucky(4);
   /**
    * May kill a node right after it has sent something. This exposes a node that forgets what it has just promised or

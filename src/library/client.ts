@@ -188,7 +188,7 @@ class PendingRequests {
 // in that node's trace records.
 
 type AnswerListener = {
-  /** Called with the result of a command, or with the value that was decided in the request's decree. */
+  /** `result` is the command's result in a replicated log, and the decided value in single-decree Paxos. */
   onAnswered(requestId: string, result: string): void;
   onRefused(requestId: string, reason: string): void;
   /** Called if the client ended before it received the answer. */

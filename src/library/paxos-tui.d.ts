@@ -10,8 +10,8 @@
 export function simulate<State>(options: SimulateOptions<State>): Run;
 
 /**
- * Becomes a client of a running cluster. Rejects with a `PaxosError` if there is none. Replicas that are started by
- * hand need not be running yet: requests wait for them.
+ * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. Exception: if you
+ * start the replicas by hand, you may connect first, and your requests wait until the replicas are up.
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 

@@ -1,6 +1,6 @@
 /**
- * Reads the preset that a program names, or passes as an object. All functions are synchronous, since `simulate`
- * returns its run directly.
+ * Reads a preset for the library. The caller gives a name, a path or an object. All functions here are synchronous,
+ * because `simulate` is.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

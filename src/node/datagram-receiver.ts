@@ -96,9 +96,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the user changes the speed (pace) while the message waits, its delay is drawn again. This also decides again
-      // whether the message is lost, but with the same random numbers, so a delayed message never turns into a lost
-      // one.
+      // If the user changes the speed (pace) while the message waits, its delay is computed again. The random numbers
+      // stay the same, so this cannot turn a delayed message into a lost one.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

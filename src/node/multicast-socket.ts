@@ -9,7 +9,7 @@ import { workerExitCodes, WorkerFailure } from './exit-codes.js';
 import { errorReason } from '../schema/system-reason.js';
 
 export type MulticastSocketOptions = {
-  /** The multicast group that this node receives. */
+  /** The multicast group that this node listens to. */
   readonly group: MulticastGroup;
   readonly multicast: Pick<MulticastSettings, 'interface' | 'timeToLive'>;
   readonly onDatagram: (arrival: ReceivedDatagram) => void;

@@ -89,9 +89,8 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones overdue timers, so that the datagrams just read from the socket are handled first. In slow motion, every
-   * datagram is held for up to `baseDelayMaxMs`, so an overdue timer would overtake it. Each overdue timer is therefore
-   * postponed once, by `baseDelayMaxMs`.
+   * Postpones each overdue timer once, so that the datagrams just read from the socket are handled first. This is
+   * needed only in slow motion, where a datagram waits up to `baseDelayMaxMs` before it is handled.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

@@ -73,8 +73,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // While `isPaying` is set, the disk is still writing the records that it had kept in memory. A torn batch would
-      // overwrite them, so we do not write one.
+      // `isPaying` means that the disk has stopped lying and is still writing the records that it had kept in memory. A
+      // torn batch would overwrite those records.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -9,7 +9,7 @@ import { button, create, elementById } from './elements.js';
 export type PageKey = readonly [keys: string, label: string, act: () => unknown];
 
 /**
- * Starts the page. If a button has a keyboard shortcut, clicking the button runs that shortcut. Clicking any other
+ * Starts the page. Clicking a button that has a keyboard shortcut does the same as pressing the key. Clicking any other
  * button, or a row, calls `onButton` with the element's `dataset`.
  */
 export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMap) => void): void {

@@ -50,8 +50,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // A recording may close with an `end` record, which the simulation does not produce. If the user makes a change
-      // after that record, the change is made after the last simulated event instead.
+      // A recording may close with an `end` record, which the simulation does not produce. So a change at that record
+      // is moved back to the last simulated event.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },
@@ -126,7 +126,7 @@ export const changeNames: { readonly [verb in ChangeVerb]: string } = {
   heal: 'connected again',
 };
 
-/** A change as the URL names it, such as `kill-p2`, and the event after which it happens. */
+/** A change in the form that the URL uses, such as `kill-p2`. It happens right after event number `event`. */
 export type NamedChange = { readonly event: number; readonly verb: ChangeVerb; readonly node: NodeId };
 
 export const changeOf = ({ event, verb, node }: NamedChange): Change => ({

@@ -17,8 +17,8 @@ function parseBase36(text: string, from: number, to: number): number {
 }
 
 /**
- * Numbers below this limit have at most two digits, and their texts are cached. A higher number takes its last two
- * digits from a cache, too. Its leading digits are reused from the previous call if they have not changed.
+ * The texts of all numbers with up to two digits are cached. A longer number is built from two pieces: its last two
+ * digits come from `paddedTexts`, and the rest from `cachedLeadingDigits`.
  */
 const cachedNumberCount = 36 ** 2;
 const paddedTexts: (string | undefined)[] = Array(cachedNumberCount);

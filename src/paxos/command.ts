@@ -38,7 +38,7 @@ export const batchLengthMax = 16_000;
  */
 export const messageLengthMax = 21_800;
 
-/** Returns how much of `messageLengthMax` a batch text uses, including its slot, ballot and length. */
+/** Returns how much of `messageLengthMax` a batch uses. The extra 5 are for its slot, ballot and length prefix. */
 export const batchLengthOnWire = (batch: string): number => batch.length + 5;
 
 /** Maximum length of an operation, in UTF-16 units, so that any command fits in a batch. */
@@ -278,11 +278,14 @@ export function isAnswersText(text: string): boolean {
   return true;
 }
 
-/** Returns the result as a string. Most results are "ok", which needs no copy. */
+/** Returns the command result at this position in `text`. The common result "ok" needs no new string. */
 export const resultAt = ({ start, end }: AnswerPosition, text: string): string =>
   end - start === 2 && text.startsWith('ok', start) ? 'ok' : text.slice(start, end);
 
-/** Parses a text of results. Returns null for any other text. Never throws, because replies come from the network. */
+/**
+ * Parses a series of `sequence:length:result` entries. Returns null if the text is malformed. Never throws, because
+ * replies come from the network.
+ */
 export function answersOf(text: string): Answer[] | null {
   const answers: Answer[] = [];
   const place = createAnswerPosition();

@@ -128,8 +128,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 };
 
 /**
- * Whether messages carry the sender's disk id. They do in a replicated log and in an atomic broadcast, because a
- * configuration lists its members by node and disk.
+ * Whether messages carry the sender's disk id. They do in a replicated log and in an atomic broadcast, where receivers
+ * need the disk id to recognise a member.
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 

@@ -4,7 +4,7 @@
  * without any bug.
  */
 
-/** The digest of the protocol code. build.mjs replaces this name by the digest. */
+/** The digest of the protocol code. build.mjs substitutes the value at build time. */
 declare const builtCoreName: string | undefined;
 
 /** The digest, or null if the program runs from its sources. */

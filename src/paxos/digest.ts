@@ -42,8 +42,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * A fast test for control characters (codes below 32). In ASCII, only these have bits 5 and 6 both clear, so only
-   * they leave bit 6 of `code | (code << 1)` clear. This field ANDs that expression over all characters.
+   * The AND of `code | (code << 1)` over all characters. For ASCII text, bit 6 of the result is clear exactly if the
+   * text contains a control character (a code below 32).
    */
   readonly andedCharacterBits: number;
 };
@@ -78,8 +78,8 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 }
 
 /**
- * Size of the cache. A replica needs the digest of each batch several times in a row: when the batch is proposed,
- * accepted and decided. Lookups are fast, because it is nearly always the same string object.
+ * Number of texts in the cache. The cache exists because a replica needs a batch's digest three times: when the batch
+ * is proposed, accepted and decided. Lookups are fast, since callers nearly always pass the same string object.
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;

@@ -125,7 +125,7 @@ export type Effect =
   | { readonly type: 'elected'; readonly election: number }
   /** This node received a valid START message. */
   | { readonly type: 'started'; readonly election: number; readonly leader: NodeId }
-  /** The next node in the ring did not acknowledge a token, so the election skips this node. */
+  /** `node`, the next node in the ring, did not acknowledge a token and is skipped. */
   | { readonly type: 'suspect'; readonly node: NodeId }
   /** A higher ballot preempted this node's ballot. */
   | { readonly type: 'preempted'; readonly decree: Decree; readonly ballot: Ballot; readonly by: Ballot }
@@ -177,7 +177,7 @@ export function unreachable(value: never): never {
 }
 
 // Timers, records and effects of the replicated log. The log also uses the general effects `send`, `persist`,
-// `set-timer`, `ignored`, `failover`, `preempted`, `propose` and `decide`. In the last three, `decree` is a slot.
+// `set-timer`, `ignored` and `failover`. It uses `preempted`, `propose` and `decide` too, with a slot as `decree`.
 
 export type LogTimer =
   /** A scout resends its prepare to members whose promise has not fully arrived. */
@@ -337,7 +337,7 @@ export type BroadcastTimer =
   | { readonly type: 'submit-due' }
   /** A client resends values that the leader has not acknowledged. */
   | { readonly type: 'submit-resend'; readonly attempt: number }
-  /** A proposer asks the acceptors who is running and whether they hear a leader. */
+  /** A proposer probes the acceptors, to find out which ones are running and whether they hear a leader. */
   | { readonly type: 'acceptor-probe'; readonly attempt: number }
   /** A leader or candidate resends unanswered messages. A leader also sends its heartbeat. */
   | { readonly type: 'lead'; readonly ballot: Ballot; readonly attempt: number }
@@ -362,7 +362,7 @@ export type DiskWrite = {
    * content or all of the new content.
    */
   readonly replacesAllRecords: boolean;
-  /** The records to write. For a checkpoint, the list has the checkpoint's records instead of the checkpoint itself. */
+  /** The records to write. A checkpoint is a bundle of records, and appears here unpacked. */
   readonly records: readonly PersistRecord[];
 };
 

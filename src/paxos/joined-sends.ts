@@ -102,8 +102,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the payload limit of a merged message. Accepts are measured in bytes. Requests and replies are measured in
- * characters, which may take three bytes each, so their limit is lower.
+ * Returns the payload limit of a merged message. The limit is in bytes for `slot-accept`, but in characters for
+ * requests and replies. The character limit is lower, because a character may take three bytes.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

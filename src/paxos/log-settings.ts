@@ -37,10 +37,10 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
- * Serializes the settings of an atomic broadcast that must be equal at all nodes, for digests and cluster ids.
+ * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * Batch size, snapshot interval and window may differ between nodes (in a broadcast, the window does not affect
- * configurations). The text has constants in place of these three, so that it still matches version 0.1.0.
+ * The three constants keep the text equal to that of version 0.1.0. They stand in for batch size, snapshot interval and
+ * window, which may differ between nodes. (In a broadcast, the window does not affect configurations.)
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -34,8 +34,8 @@ export type MachineOptions = {
 };
 
 /**
- * The state of a running node, for a dashboard that attaches later. The dump has the form of a restart: it looks as if
- * the node had just recovered this state from disk.
+ * The state of a running node, for a dashboard that attaches later. To the dashboard, it looks as if the node had just
+ * restarted and recovered this state from disk.
  */
 export type StateDump = {
   /** The records that the node would read from its disk if it restarted in this state. */

@@ -51,7 +51,7 @@ export type LogMessage =
     }
   /**
    * Phase 2a, for consecutive slots from `first` on. The message also announces that all slots below `decided` are
-   * decided. From this announcement, the receiver learns only the values that it accepted at exactly this ballot.
+   * decided. If the receiver accepted a value in such a slot at exactly this ballot, that value is the decision.
    */
   | {
       readonly type: 'slot-accept';
@@ -138,8 +138,8 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * After each restart, an acceptor's `stateVersion` begins at another multiple of this number. So promise parts from
- * before and after a restart practically never have the same version. The multiples wrap around after 2,048 starts.
+ * Each start of an acceptor gets its own range of this many `stateVersion` values. So promise parts from before and
+ * after a restart practically never have the same version. The ranges are reused after 2,048 starts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
@@ -171,10 +171,10 @@ export type BroadcastMessage =
       readonly above: readonly number[];
     }
   /**
-   * Proposer to acceptors: asks which acceptors are running. If the probe contains a configuration, it also asks each
-   * acceptor to persist this configuration. `isActive` says that a quorum has persisted the configuration. An acceptor
-   * votes only in an active configuration that contains its own disk. Learners also send probes, always without a
-   * configuration.
+   * Proposer or learner to acceptors: asks each acceptor for its status.
+   *
+   * A proposer may include a configuration for the acceptors to persist. `isActive` says that a quorum has already done
+   * so. An acceptor votes only in an active configuration that lists its disk.
    */
   | {
       readonly type: 'acceptor-probe';
@@ -196,8 +196,8 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration. In two cases it is the acceptor's last persisted configuration: the acceptor
-       * knows no active one, or it is answering a probe that contained a configuration.
+       * Normally the active configuration. The acceptor sends its last persisted configuration instead if the probe
+       * contained a configuration, or if no configuration is known to be active.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;

@@ -1,19 +1,18 @@
 /**
  * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A "run" is a chain of
- * active configurations, in which each keeps the members of the one before. Acceptors that start with empty disks can
+ * active configurations. Within a run, members are added but never removed. Acceptors that start with empty disks can
  * begin a new run.
  *
  * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration contains
- * fewer. So any two quorums share an acceptor, unless that acceptor has lost its disk.
+ * fewer. So any two quorums share a node id. They share an acceptor, too, as long as no disk is lost.
  *
- * Proposers create configurations in two phases. The configuration's number works like a ballot:
+ * Proposers create a configuration in two steps, and use it only after both. Its number works like a ballot:
  *
  * 1. Acceptors persist the configuration. An acceptor refuses if it has already persisted an equal or higher number, or
  *    if a member of the active configuration would be dropped. The new configuration is active once a quorum of its
- *    members has persisted it. Proposers still wait for step 2 before they use it.
+ *    members has persisted it.
  * 2. Acceptors persist the fact that the configuration is active, unless they have already persisted a later
- *    configuration. Once a quorum has done this, proposers use the configuration. All later active configurations keep
- *    its members.
+ *    configuration. Once a quorum has done this, all later active configurations keep its members.
  *
  * A configuration that was persisted but never became active has no effect.
  */
@@ -56,11 +55,11 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run (see the top of this file). Either of two conditions is enough:
+ * Whether two configurations belong to the same run (see the top of this file). They do if no node has different disks
+ * in the two.
  *
- * - Every node that is listed in both has the same disk in both.
- * - They share a quorum of members, which configurations of different runs never do. The first condition alone is too
- *   strict: until proposers use a configuration, it may disagree with others of its run about a node's disk.
+ * They also do if they share a quorum of members, since that is impossible across runs. This second test is needed
+ * because a configuration that is not in use yet may list a different disk for a node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

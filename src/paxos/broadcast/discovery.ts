@@ -41,7 +41,7 @@ export function startDiscovery(proposer: Proposer, effects: Effect[]): void {
 export function handleProbeTimer(proposer: Proposer, effects: Effect[]): void {
   proposer.hasProbedEarly = false;
   if (proposer.configuration === null) formFirstConfiguration(proposer);
-  // A leader sends its probes when its own timer fires.
+  // A leader sends its probes from the `lead` timer instead.
   if (proposer.leadership === null) probeAcceptors(proposer, effects);
   effects.push(setTimer({ type: 'acceptor-probe', attempt: 0 }, probeWait(proposer.self), 0));
 }
@@ -65,8 +65,7 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // A status message that answers none of our probes may be stale. It counts only if we already have a status from this
-  // acceptor with the same disk id.
+  // A status that answers none of our probes may be stale. So it must not introduce a new acceptor or a new disk id.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -237,9 +236,9 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// How a proposer chooses the next configuration. Safety does not depend on this choice, because acceptors refuse a
-// configuration that drops a member (see configurations.ts). The choice only ensures progress: every running acceptor
-// becomes a member, unless its node id is already listed with another disk.
+// Choosing the next configuration. The goal is to make every running acceptor a member, except one whose node id
+// belongs to a member with another disk. A bad choice cannot harm safety, because acceptors refuse a configuration that
+// drops a member (see configurations.ts).
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -258,9 +257,9 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Once an acceptor has persisted a configuration, it refuses lower numbers, even if that configuration never became
-  // active. So `base` can stay only if its number is the highest (`last`). Otherwise the next configuration gets
-  // `last + 1`.
+  // `base` is the latest active configuration. We keep using it if it has all the members that we want, and no acceptor
+  // has persisted a higher number. Such an acceptor would refuse `base`, even if the higher configuration never became
+  // active.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
@@ -288,8 +287,9 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration of this proposer's run (see configurations.ts). If the proposer has not
- * joined a run yet, it chooses the run with the most acceptors in `answers`.
+ * Returns the latest active configuration. The answers may come from different runs (chains of configurations; see
+ * configurations.ts). Only this proposer's own run counts. If it has no run yet, the run with the most acceptors in
+ * `answers` counts.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -312,11 +312,11 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration from acceptors with disks of version 0.1.0. That version did not record which
- * configuration is active. But if such an acceptor has promised a ballot, some configuration must have been active. The
- * guess is the configuration that most acceptors persisted. The guess gets number -1, below every persisted number. A
- * proposer keeps a configuration only if it has the highest number, so a quorum has to persist these members again
- * under a new number.
+ * Guesses the active configuration from disks of version 0.1.0, which did not record it. If an acceptor has promised a
+ * ballot, some configuration must have been active. We pick the one that most of these acceptors persisted.
+ *
+ * The result gets number -1, below every persisted number. This forces the proposer to have a quorum persist these
+ * members again under a new number.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>

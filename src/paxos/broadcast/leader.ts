@@ -58,12 +58,11 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips a slot if every possible
- * quorum has an acceptor that knows the decision: for example, if 3 of 5 acceptors know it.
+ * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips the slots whose decision is
+ * widely known, for example by 3 of 5 acceptors. Every quorum then includes an acceptor that knows the decision.
  *
- * If an answering acceptor is far behind, phase 1 can skip only a few slots. The promises would then contain many
- * slots, and this proposer would have to propose them all again. So the campaign is postponed once, to let that
- * acceptor catch up.
+ * An acceptor that is far behind can make phase 1 start at a very old slot. This proposer would have to propose all
+ * later slots again. So the campaign is postponed once, to let that acceptor catch up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;

@@ -40,9 +40,9 @@ export type Proposer = {
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
-   * The configuration that this proposer asks the acceptors to persist. `proposedAtProbe` is the value of `probeCount`
-   * when the proposer first asked. Once a quorum has persisted the configuration, `isActive` becomes true. The proposer
-   * then asks the acceptors to persist that fact, too.
+   * The configuration that this proposer is asking the acceptors to persist.
+   * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
+   * - `isActive`: whether a quorum has persisted the configuration. The acceptors must then persist this flag, too.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -220,7 +220,7 @@ export type ValueRanges = readonly number[];
 
 /** A client's session at a proposer that does not lead; see submissions.ts. */
 type ForwardedClient = {
-  /** Sequence number of the first value that the client keeps resending. */
+  /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
   /**
    * Number of times that the client has resent this value. All resends between two probes count as one resend. For that
@@ -327,8 +327,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce of a probe. The nonce may happen to be 0, which also marks a status that an acceptor sent without
- * being probed. The answers to that probe are then treated as unrequested.
+ * Returns the nonce of a probe. In rare cases the nonce is 0, which normally means "not an answer to a probe". That one
+ * probe then seems to go unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -67,7 +67,7 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
 }
 
 /**
- * Marks the values that this leader has adopted from an earlier leader as received. If a client resends these values,
+ * Adds adopted values (those taken over from an earlier leader) to `receivedRanges`. If a client resends these values,
  * they are not queued again.
  */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
@@ -237,7 +237,7 @@ function consistsOfValues(text: string, session: number, first: number, last: nu
   return place.end === text.length && next === last + 1;
 }
 
-/** Lists the sessions and sequence numbers, as ranges, in a batch that another proposer created. */
+/** Parses a batch that another proposer created. Returns the ranges of sequence numbers for each session. */
 export function valueRangesIn(text: string): ValueRanges {
   const ranges: number[] = [];
   const place = createCommandPosition();

@@ -32,10 +32,9 @@ export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One late answer raises the estimate of the network's delay (`probesOutstanding`) by at most this many probe
- * intervals. Without the limit, a single very late answer would make the network seem slow, and stale answers would
- * then count as recent. On a network that really is slow, all answers are late, so the increases add up to the real
- * delay.
+ * Limits how much one late answer can raise the estimated network delay (`probesOutstanding`), in probe intervals.
+ * Answers within that delay count as recent, so one outlier must not inflate it. On a network that really is slow, all
+ * answers are late, and the estimate still reaches the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
@@ -48,15 +47,15 @@ export const reportedSlotsMax = 256;
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Returns how many ticks of the `lead` timer can pass while this proposer sends `lag` probes. */
+/** Converts a duration from probe intervals (`lag`) to ticks of the `lead` timer, rounding up. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** The number of ticks between a leader's probes of the acceptors. */
 export const ticksPerProbe = 8;
 /**
- * The length, in ticks, of each of a learner's two timeouts. If no proposal or vote arrives in that time, the learner
- * drops its undecided slots. If no acceptor is heard in that time, the learner forgets its configuration, unless it has
- * already learned a decision.
+ * A learner's timeout, in ticks. It has two uses:
+ * - No proposal or vote for this long: the learner drops its undecided slots.
+ * - No message from an acceptor for this long: a learner that has learned no decision yet forgets its configuration.
  */
 export const silentTicksMax = 20;
 
@@ -83,7 +82,7 @@ export const inFlightMessagesMax = 64;
 export const inFlightSlotsMin = 8;
 /** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
 export const queuedCharactersMax = 4_000_000;
-/** Maximum length of the list `above` in one `submit-ack`. The list holds ranges, with two entries for each. */
+/** Maximum length of the list `above` in one `submit-ack`. A range takes two entries, so 200 ranges fit. */
 export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */

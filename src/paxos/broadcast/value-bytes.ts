@@ -3,7 +3,7 @@
  * U+00FF) for each byte. Users type and read the bytes as UTF-8.
  */
 
-/** Converts typed text to bytes in UTF-8. */
+/** Encodes the user's text as UTF-8 bytes. */
 export function bytesOfText(text: string): string {
   let bytes = '';
   for (const character of text) {

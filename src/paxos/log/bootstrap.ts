@@ -1,14 +1,14 @@
 /**
- * Bootstrap: how a replica learns who the members are. The settings list the initial members, and the one with the
- * lowest id is the seed, which creates the first configuration. All other replicas send `join` until a member answers.
- * Joining gives a replica no vote: only commands in the log add members.
+ * Bootstrap: how a replica learns who the members are. The settings list the initial members. The one with the lowest
+ * id is the seed, which creates the first configuration. All other replicas send `join` until a member answers with the
+ * configurations. `join` only asks for information; it does not make the sender a member.
  *
- * The seed must never create a second log beside an existing one. It first proves that no initial member knows a
- * configuration. It probes all of them in two rounds, and goes on only if each answers `bootstrap-empty` in both
- * rounds, from the same disk. A disk that knows a configuration never becomes empty again, so all these disks were
- * empty at one moment: between the two rounds. Answers to probes from before a restart of the seed do not count.
+ * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
+ * members had empty disks. It probes them in two rounds, and each must answer `bootstrap-empty` both times from the
+ * same disk. A disk never becomes empty again, so all disks were empty between the two rounds.
  *
- * Three further rules:
+ * Special cases:
+ * - The seed ignores answers to probes that it sent before a restart.
  * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
  * - Any message that only members send proves that a cluster exists.
  * - If the seed is the only initial member, replicas that joined later may still have the log. The settings list them
@@ -107,9 +107,8 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Records that an initial member knows no configuration. The seed probes in rounds, and ignores replies to any round
- * but the current one. It creates the first configuration once all other initial members have replied in two
- * consecutive rounds, from the same disks.
+ * Handles the reply "my disk is empty" to the current round of probes. Creates the first configuration once all other
+ * initial members have sent this reply in two consecutive rounds, each with an unchanged disk id.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -151,7 +150,7 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // All other initial members answered in the first round, but at least one of them does not answer in the second.
+  // The seed is stuck if its first round of probes is complete, but the second round still lacks an answer.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -253,9 +252,9 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect with the nodes that this node waits for. The seed node, which creates the cluster, waits
- * for the initial members that have not answered. Any other node names just the seed, although an answer from any
- * member will do.
+ * Returns a `blocked` effect that lists the nodes that we wait for. On the seed (the node that creates the cluster),
+ * these are the initial members that have not answered. On other nodes the list has only the seed, although an answer
+ * from any member will do.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -265,14 +264,13 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity: whether another replica has the same log. This matters only if users start the nodes by hand, without a
-// supervisor. If all initial members then lose their disks, they bootstrap a new log with the same cluster id. Replicas
-// that joined the old log may still be running, know its decisions, and even lead it.
+// Log identity: telling two logs of the same cluster apart. This matters only if users start the nodes by hand, without
+// a supervisor. Suppose that all initial members lose their disks. They bootstrap a new log with the same cluster id.
+// Meanwhile, other replicas may still be running the old log.
 //
 // A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
-// it in reply to `join`. A replica ignores another replica's ballots, promises, votes and decisions until it has that
-// reply. Checking that the sender is a member is not enough: a client may have added a replica of the old log to the
-// new log.
+// it in its `join-reply`. A peer's ballots, promises, votes and decisions are ignored until its `join-reply` shows the
+// same log. A membership check is not enough: a client may have added a replica of the old log to the new log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -294,8 +292,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most messages are ignored unless the sender has the same log identity.
- * If that is still unknown, the replica sends `join` to find out. The sender will resend the ignored message later.
+ * Whether this replica may handle the message. Most messages are ignored unless the sender is known to have the same
+ * log. An unknown sender is asked about its log with `join`. Ignoring its message is harmless, since it will be resent.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -316,8 +314,8 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, to find out which of them have the same log identity. Called as soon as this
- * replica knows the members, so that its first campaign need not wait for the replies.
+ * Sends `join` to all other replicas, to find out which of them have the same log as we do. Called as soon as we know
+ * the members, so that the replies can arrive before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -351,12 +349,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether both replicas have the same log identity, or null if this is unknown. In the same log, configurations with
- * the same number have the same members.
+ * Whether a peer has the same log as we do, or null if we cannot tell. In the same log, configurations with the same
+ * number have the same members.
  *
- * Their lists of configurations may have no number in common, because a disk written by version 0.1.0 may lack the
- * earliest configurations. Then nothing can be compared. A replica that is ahead (all its configurations are later than
- * ours) is trusted. A replica that is behind has nothing to teach us, so the result is null.
+ * The two lists may have no number in common, because a disk of version 0.1.0 may lack the earliest configurations. If
+ * the peer's configurations are all later than ours, we trust the peer and return true. Otherwise we return null: a
+ * peer that is behind has nothing to teach us.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -398,9 +396,9 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 /**
  * Whether this replica may take its first list of members from this reply.
  *
- * If the nodes are started by hand, an initial member trusts only a sender that is or was a member. The reason: all
- * initial members may have lost their disks while a non-voting replica of the old log is still running. Its reply would
- * make them join the old log instead of bootstrapping a new one.
+ * An initial member that was started by hand trusts only replies from current or former members.
+ * Otherwise, a leftover non-voting replica could draw it into an old log whose initial members have all lost their
+ * disks. It must bootstrap a new log instead.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

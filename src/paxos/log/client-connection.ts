@@ -8,8 +8,8 @@ import type { TimerWait } from '../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../command.js';
 
 /**
- * The interval of the resend timer, called a tick. An operation is resent after two ticks without a result, because a
- * result could not arrive much sooner.
+ * The interval of the resend timer, called a tick. An operation is resent after two ticks without a result. After only
+ * one tick, the result could still be on its way.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
@@ -132,9 +132,9 @@ export function recordReply(connection: Connection, from: NodeId): void {
 }
 
 /**
- * Follows a redirect: operations that were sent to `from` now go to `leader`. Returns these operations, for the caller
- * to resend. The list is empty if no operation waits for an answer from `from`. That happens if the redirect is stale,
- * or if it answers a resend that went to all replicas.
+ * Follows a redirect from the replica `from` to `leader`. Returns the unanswered operations that were addressed to the
+ * redirecting replica, for the caller to resend. There may be none: the redirect may be stale, or may come from a
+ * replica that only got a copy of a resend to all replicas.
  */
 export function followRedirect(
   connection: Connection,

@@ -8,8 +8,8 @@
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, it leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies to it for an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot stops and follows that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If it is
- *    unable to win a new election, it resumes with the old ballot, provided that no other replica has won one.
+ * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If too few
+ *    members are left for an election, it resumes with the old ballot, unless another replica has been elected.
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
  * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
@@ -49,8 +49,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // The election backoff gives pre-vote replies more time on a slow network. A follower needs no backoff, because
-  // heartbeats arrive at regular intervals even if each of them is delayed.
+  // Resets the backoff, which is only needed while we wait for slow pre-vote replies. Heartbeats arrive at regular
+  // intervals even on a slow network.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -107,7 +107,8 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
 // Steps 2 and 3: pre-vote and campaign.
 
 /**
- * Pre-vote: asks the other members whether they hear a leader, before this replica disturbs a leader with a new ballot.
+ * Pre-vote: asks the other members whether they hear a leader. Asking first avoids disturbing a working leader with a
+ * new ballot.
  */
 export function startPreVote(replica: Replica, effects: Effect[]): void {
   const { leadership, self } = replica;
@@ -168,7 +169,7 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A late pre-vote reply extends the election timeout, unless this many newer pre-votes have started since. */
+/** A late pre-vote reply extends the election timeout. The reply must be fewer than this many pre-votes old. */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -242,9 +243,10 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records a part of a promise. Returns true if the promise is now complete, otherwise false. A complete promise may
- * report a proposal whose ballot is higher than the scout's. This replica is then preempted, and the function returns
- * the higher ballot instead.
+ * Records a part of a promise. Returns:
+ * - false if the promise is not complete yet, or if the part is ignored;
+ * - a ballot if the complete promise reports one that is higher than the scout's (this replica is then preempted);
+ * - true for any other complete promise.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -318,9 +320,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, for whichever slots. Each promise covers all slots from some slot on, so
- * asking about the highest possible slot counts every promise. We use `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor`
- * reserves `MAX_SAFE_INTEGER` for "no quorum".
+ * Whether a phase-1 quorum has promised. A promise covers all slots from some slot on, so every promise covers the
+ * highest possible slot. That slot is `MAX_SAFE_INTEGER - 1`, because `MAX_SAFE_INTEGER` stands for "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -481,10 +482,11 @@ function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
 // Step 7: suspended leader.
 
 /**
- * Steps down, but keeps the ballot and the proposals so that it can resume later. Example: phase 1 needs four of five
- * members, and phase 2 needs two. Two members crash, and the leader is cut off for a while. When it is back, three
- * members are up: too few to win an election, but enough to decide. The old leader's ballot stays valid until acceptors
- * promise a higher one.
+ * Steps down, but keeps the ballot and the proposals, so that this leader can resume without an election. Its ballot
+ * stays valid until acceptors promise a higher one.
+ *
+ * This helps with flexible quorums. Example: of five members, an election needs four and a decision needs two. With two
+ * members down, nobody can win an election, but the old leader can still decide.
  */
 function suspendLeadership(replica: Replica, leader: Leader): void {
   const { scout, leadership } = replica;
@@ -493,8 +495,8 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * The pre-vote has not led to a campaign in time. So a leader that stepped down after check-quorum now tries to resume
- * with its old ballot. The pre-vote stays open for late replies until the election timeout starts the next one.
+ * Handles a pre-vote that was not won in time: a suspended leader now tries to resume with its old ballot. Late replies
+ * still count until the next pre-vote starts.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;
@@ -504,9 +506,9 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * A suspended leader resumes when a phase-2 quorum hears no leader and has promised no higher ballot. Every phase-1
- * quorum shares a member with this quorum. So no higher ballot had won an election when the pre-vote began. If a higher
- * ballot has won since, acceptors reject this leader.
+ * Resumes a suspended leader if a phase-2 quorum has replied: "I hear no leader, and I have promised no higher ballot".
+ * Any election needs a member of this quorum, so nobody else was elected before the pre-vote. A later election is
+ * harmless: acceptors then reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

@@ -52,8 +52,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     holeAtLastHeartbeat: null,
   };
   replica.leader = leader;
-  // `promises` includes a quorum of the current members. It may lack a quorum for later slots, whose members may still
-  // be unknown.
+  // `promises` includes a quorum of the current members. After a membership change, the leader may need more promises.
   effects.push({
     type: 'adopted',
     ballot: scout.ballot,
@@ -71,9 +70,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // Other replicas have compacted slots that this leader has not applied. The leader proposes nothing until it has
-  // installed a snapshot. The snapshot may also cover later slots, and a proposal in such a slot could conflict with
-  // the snapshot.
+  // If other replicas have compacted slots that this leader has not applied, it must first install a snapshot. It
+  // proposes nothing until then, because the snapshot may hold decisions for the very slots that it would use.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -272,7 +270,7 @@ function nodesWithoutVote({ bugs, replicas }: Replica, { configuration, voters }
   return members.filter(({ seat }) => !voters.has(seat)).map(({ node }) => node);
 }
 
-/** Whether the second slot follows the first one and has the same receivers. */
+/** Whether `after` is for the slot right after `before`, and must be sent to the same nodes (`to`). */
 function fitsSameDatagram(
   replica: Replica,
   before: Commander | undefined,

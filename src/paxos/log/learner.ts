@@ -84,11 +84,11 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Persists the fact that all applied slots are decided, so that this replica still knows the decisions after a crash.
- * Membership changes rely on this: until enough replicas have persisted the decisions, the removed members must keep
+ * Persists the fact that all applied slots are decided, so that this replica still knows the decisions after a crash. A
+ * membership change is complete only once enough replicas have done this. Until then, the removed members must keep
  * running.
  *
- * A disk write adds latency for clients. So call this only if the step writes to disk or replies anyway.
+ * An extra disk write would delay clients. So call this only in a step that writes to disk or replies anyway.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -190,8 +190,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // A decided next slot stays unapplied only if this replica does not know the configuration yet. A catch-up request
-  // would not help with that.
+  // We already have the next decision, so we can only be waiting for the configuration. A catch-up request would not
+  // help with that.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));

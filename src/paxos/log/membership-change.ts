@@ -5,10 +5,9 @@
  * never decide again, not even to undo the change. So the leader first needs heartbeat replies from enough new members
  * to form a phase-1 and a phase-2 quorum.
  *
- * A reply counts only if its heartbeat was sent after the leader had a free slot in which to propose the change. Older
- * replies do not prove that the members are still running, because the leader's process may have been paused in the
- * meantime. If too few members reply, the leader drops the change and lists the silent members in a `blocked` effect.
- * The client then resends its request.
+ * The leader first waits until a slot is free for the change, and counts only replies to heartbeats sent from then on.
+ * Older replies may be stale, for example if the leader's process was paused. If too few members reply, the leader
+ * drops the change and lists the silent members in a `blocked` effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -55,8 +54,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one change may be in progress. A second change could otherwise depend on members that the first change
-  // removes. The check visits every slot in flight, so we skip it while the new change awaits heartbeat replies.
+  // Only one change may be in progress, or the second could depend on members that the first removes. The check is
+  // slow, as it visits every slot in flight. So it runs only before the wait for heartbeat replies, and again after it.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // An invalid change is proposed, too, because its result in the log tells the client the reason.
   if (after === null) return formatCommand(command);
@@ -69,8 +68,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Postpones the pending change, because no slot is free for it. Heartbeat replies that have already arrived no longer
- * prove that the new members are running: they may be down by the time a slot is free.
+ * Postpones the pending change, because no slot is free for it. The change will need fresh heartbeat replies, since the
+ * new members may be down by the time a slot is free.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -78,8 +77,8 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether too few of the new members are active to form both quorums. Waiting for their replies is then pointless. An
- * active member may have missed up to `missedMax` heartbeats, because replies from distant members arrive late.
+ * Whether so many of the new members are silent that waiting for both quorums is pointless. A member counts as silent
+ * once it has missed more than `missedMax` heartbeats. This margin allows for late replies from distant members.
  */
 function lacksActiveMembers(
   leader: Leader,
@@ -114,8 +113,9 @@ function followerOf({ followers }: Leader, { node, disk }: Member) {
 }
 
 /**
- * Whether an earlier membership change is still in progress: it is proposed but not applied, or a promise reported it,
- * so that it must be proposed again.
+ * Whether an earlier membership change is still in progress. That means one of two things:
+ * - The change is proposed but not applied.
+ * - A promise reported the change, and this leader has yet to propose it again.
  */
 function hasChangeInProgress(
   { learner }: Replica,
@@ -143,10 +143,9 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completion. Once the client learns that a change is done, users may switch off the removed members. The log must then
-// survive on the new members alone, even if some of them lose their disks (as many as the quorums tolerate). So the
-// leader answers only once enough new members have applied all slots before the change. Until then, a `blocked` effect
-// names the members that lack these slots.
+// Completion. Once the client learns that a change is done, users may switch off the removed members. So the leader
+// answers only after enough new members have applied all slots before the change. "Enough" means both quorums, so that
+// the log survives the usual number of lost disks. Until then, a `blocked` effect lists the members that are behind.
 
 /** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
 export function recordFollowerStatus(

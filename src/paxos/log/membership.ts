@@ -26,8 +26,8 @@ export type Membership = {
 type ChangeOutcome = { readonly result: string; readonly configuration: MemberConfiguration | null };
 
 /**
- * Creates the membership before any slot is applied. Only the first configuration is used, because executing the log
- * creates all later ones again.
+ * Returns the membership as it is at slot 0. Only the first configuration is used, because executing the log creates
+ * all later ones again.
  */
 export function createMembership(slotWindow: number, configurations: readonly MemberConfiguration[]): Membership {
   const first = configurations.filter(({ number }) => number === 0);
@@ -68,7 +68,7 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
   const parsed = parseMembershipChange(operation);
   if (!parsed.ok) return { result: `not done: ${parsed.reason}`, configuration: null };
   const base = newestConfiguration(membership);
-  // A replica without any configuration cannot apply slots, so this is impossible.
+  // `base` is never null here, because a replica needs a configuration to apply slots.
   if (base === null) throw new Error(`slot ${slot} changes the members, and none are known`);
   const reason = invalidChangeReason(base, parsed.change);
   if (reason !== null) return { result: `not done: ${reason}`, configuration: null };
@@ -97,12 +97,12 @@ export function configurationAfterChange(membership: Membership, operation: stri
   return nextConfiguration(membership, base, base.from, parsed.change);
 }
 
-/** Drops the configurations that vote only on slots below `slot`. Call it only after these slots are compacted. */
+/** Drops the configurations that were replaced at or before `slot`. All lower slots must already be compacted. */
 export function dropOldConfigurations(membership: Membership, slot: Slot): void {
   membership.configurations = configurationsFrom(membership, slot);
 }
 
-/** Returns the configurations for `slot` and later ones. */
+/** Returns the configuration that is in effect at `slot`, and all later configurations. */
 export function configurationsFrom({ configurations }: Membership, slot: Slot): MemberConfiguration[] {
   const first = configurations.findLastIndex(({ from }) => from <= slot);
   return configurations.slice(Math.max(first, 0));
@@ -240,7 +240,7 @@ const usage = 'expected "members add NODE remove NODE quorums 2+2", or some of t
 
 export const isMembersOperation = (operation: string): boolean => isMembersOperationIn(operation, 0, operation.length);
 
-/** Same as `isMembersOperation`, for the operation from `start` to `end` of a text. */
+/** Same as `isMembersOperation(text.slice(start, end))`, without creating the substring. */
 export function isMembersOperationIn(text: string, start: number, end: number): boolean {
   // A quick first test, because this function is called for each command.
   if (

@@ -203,7 +203,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
     case 'heartbeat':
       if (leader === null || !isSameBallot(leader.ballot, timer.ballot)) break;
       fillHole(replica, effects);
-      leader.heartbeatsSent++; // Only the timer's heartbeats count here. Reads start additional rounds.
+      leader.heartbeatsSent++; // The extra heartbeats that confirm reads are not counted.
       sendHeartbeats(replica, leader, effects);
       effects.push(setTimer(timer, logTimerWaits.heartbeat, 0));
       break;
@@ -325,7 +325,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
       if (replica.membership === null)
         applyBootstrapResult(node, handleBootstrapEmpty(bootstrap, from, disk, message), effects);
       break;
-    // Requests that another replica forwards for a client that cannot reach this one:
+    // Requests that another replica forwards to us on behalf of a client:
     case 'client-request':
     case 'read':
       handleClientRequest(node, from, message, effects);
@@ -397,8 +397,8 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // This replica has already compacted some of these slots, so it does not vote on them. The sender may not know their
-  // decisions, so it gets a snapshot that covers them.
+  // If we have compacted some of these slots, we do not vote on them. The sender may not know that they are decided, so
+  // we send it a snapshot.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }

@@ -53,7 +53,8 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // `compactLog` runs before this, so that the checkpoint is smaller. Nothing is sent before the checkpoint is on disk.
+  // The checkpoint is taken after `compactLog`, which makes it smaller. The node runner holds back the message below
+  // until the checkpoint is on disk.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
@@ -112,7 +113,7 @@ export function handleSnapshotRequest(
   if (answer !== null) effects.push(send([from], answer));
 }
 
-/** Sends the first part of the latest snapshot. The receiver needs slots that this replica has compacted. */
+/** Sends the first part of the latest snapshot to a replica that needs slots that we have compacted. */
 export function sendSnapshotOffer(replica: Replica, to: NodeId, missing: Slot, effects: Effect[]): void {
   const message = firstSnapshotPart(replica.snapshots.storedSnapshots, missing);
   if (message !== null) effects.push(send([to], message));
@@ -178,10 +179,11 @@ function startFromSnapshot(replica: Replica, { slot, historyHash, executor, memb
 const slotsPerRangeMax = 1000;
 
 /**
- * Returns a checkpoint with everything that this replica must not forget. It contains the snapshot, the round, the
- * promise, and the accepted values that are not compacted. It contains a decision if that decision cannot be restored
- * from an accepted value. If the nodes are started by hand, it also contains the initial members, because they identify
- * the log.
+ * Returns a checkpoint with everything that this replica must not forget:
+ * - the snapshot, the round and the promise;
+ * - the accepted values that are not compacted;
+ * - the decisions that cannot be restored from accepted values;
+ * - the initial members, which identify the log (only if the nodes are started by hand).
  */
 export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Replica, snapshot: Snapshot): LogRecord {
   const { slot, digest, text } = snapshot;
@@ -200,8 +202,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // Keeps the durable decisions above the snapshot, since the checkpoint replaces their records. These can exist if the
-  // replica restarts with a different snapshot interval and takes a snapshot in the middle of its replay.
+  // The checkpoint replaces all records, so it must also keep the durable decisions that the snapshot does not cover.
+  // There are such decisions if a snapshot is taken during replay, after a restart with another snapshot interval.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -255,7 +257,7 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
   addSnapshot(replica.snapshots.storedSnapshots, { slot, digest, text });
   replica.learner.durableBelow = slot;
   // Records written by earlier versions lack `compactedBelow`. The snapshot's slot is a safe default, because those
-  // versions never dropped slots after the snapshot.
+  // versions dropped only slots that the snapshot covers.
   const compactedBelow = record.compactedBelow ?? slot;
   replica.acceptor.compactedBelow = replica.bugs.has('raises-mark-at-restart') ? slot : compactedBelow;
 }

@@ -32,7 +32,7 @@ export type Replica = {
   readonly leadership: Leadership;
   readonly snapshots: SnapshotState;
   readonly redirectedClients: RedirectedClients;
-  /** Phase 1 of the ballot with which this replica campaigns or leads. */
+  /** The state of phase 1, such as the promises received. It is kept while this replica campaigns or leads. */
   scout: Scout | null;
   leader: Leader | null;
   /** Whether `stopReplica` was called. The replica then does nothing more. */
@@ -103,7 +103,7 @@ export type Learner = {
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
-  /** The leader of this ballot said that all slots below `decided` are decided. */
+  /** A leader's announcement that all slots below a bound (`decided`) are decided, with that leader's ballot. */
   leaderDecidedBelow: { ballot: Ballot | null; decided: Slot };
   /** All slots below this one are decided, according to some other replica. */
   peersDecidedBelow: Slot;
@@ -194,7 +194,7 @@ export type Scout = {
    * `appliedBelow` before it asks the new members.
    */
   prepareFromSlot: Slot;
-  /** The slot at which each member's promise begins, by member id. Only complete promises are listed. */
+  /** For each member id, the lowest slot that the member's promise covers. Only complete promises are listed. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
@@ -252,8 +252,8 @@ export type Leader = {
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
   /**
-   * The content of the last `blocked` effect about members that lack the log. It is kept so that the same effect is not
-   * emitted twice.
+   * A membership change may wait for new members to catch up, which a `blocked` effect reports. This is the latest
+   * report, kept to avoid repeating it.
    */
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
@@ -317,7 +317,7 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /** The value of the leader's `heartbeatsSent` when the reply with this `nonce` arrived. */
+  /** A copy of `Leader.heartbeatsSent`, taken when this follower's latest heartbeat reply arrived. */
   readonly heartbeatsAtReply: number;
 };
 
@@ -325,8 +325,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * Heartbeat replies prove that the new members are running only if their nonce is at least this number. Null while no
-   * slot is free for the change.
+   * The lowest nonce that a heartbeat reply needs in order to count for this change. Older replies do not prove that a
+   * member is still running. Null while no slot is free for the change.
    */
   readonly heartbeatNonce: number | null;
 };

@@ -75,7 +75,7 @@ function createNode({ configuration, self, client, bugs = noBugs }: MachineOptio
     configuration,
     self,
     bugs,
-    /** False if this node's original disk was replaced. The node then neither votes nor proposes. */
+    /** Set to false at boot if this node's original disk was replaced. The node then neither votes nor proposes. */
     canVote: true,
     decree: decreeNumber(0),
     hasSeveralRoles: rolesOf(configuration, self).length > 1,
@@ -244,8 +244,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // A winner ignores this timer while it announces the roles. A lack of election messages does not mean that the
-      // election has stalled, since another timer resends the announcement.
+      // This timer restarts a stalled election. A winner that is announcing the roles ignores it, because the
+      // `announce-resend` timer keeps the announcement going.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':

@@ -1,6 +1,7 @@
 /**
- * The ring election of Chang and Roberts (1979), extended to tolerate crashes. Nodes acknowledge each token, resend it,
- * and skip a neighbour that stays silent. An election without a winner is repeated with a higher number.
+ * The ring election of Chang and Roberts (1979), extended to tolerate crashes. A node resends each token until its
+ * neighbour acknowledges it, and skips a neighbour that stays silent. An election without a winner is repeated with a
+ * higher number.
  *
  * The winner only announces which nodes are proposers, acceptors and learners; the cluster layout has fixed these roles
  * already. No rule of Paxos depends on the election.
@@ -246,8 +247,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // The election's winner stops waiting for silent nodes. If they have crashed, they ask for the result (START) when
-  // they restart.
+  // Stops waiting for silent nodes. A crashed node will ask for the election result when it restarts.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

@@ -34,9 +34,8 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * Once one node has asked this many times for a decision, an idle proposer starts a ballot to find it. The threshold
- * doubles with each such ballot, up to `queriesBeforeBallotMax`. With this cap, a value that is chosen later is still
- * found within a minute.
+ * An idle proposer starts a ballot once the same node has asked it this many times for a decision. The number doubles
+ * after each such ballot, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is found within a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -49,7 +48,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * When a node asks about an inactive decree, the proposer works on that decree again until this many of its timers have
- * fired. That is enough to resend some lost messages and to start one higher ballot.
+ * Number of timer firings for which a proposer keeps working on an inactive decree after a node asks about it. That is
+ * enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

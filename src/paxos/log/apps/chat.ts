@@ -1,10 +1,11 @@
 /**
- * Chat, with the same order of messages at every replica. `say TEXT`, or any other line, is a message. Users put their
- * name before the message, as in `Ann: hello`. `history` and `history COUNT` return the latest messages, as many as fit
- * in a result.
+ * A chat app. Every replica has the same messages in the same order. The operations are:
+ * - `say TEXT` posts a message. Users put their name first, as in `Ann: hello`.
+ * - `history` and `history COUNT` return the latest messages, as many as fit in a result.
+ * - `messages` returns the number of messages. It is meant for programs that follow the chat.
+ * - `messages after NUMBER` returns all later messages, each prefixed by its length (see base-36.ts).
  *
- * Two read operations are meant for programs that follow the chat. `messages` returns the number of messages. `messages
- * after NUMBER` returns the messages after that one, each prefixed by its length (see base-36.ts).
+ * Any other line is posted as a message.
  */
 import { formatField, parseFields } from '../../base-36.js';
 import type { App } from '../../app.js';
