@@ -1,9 +1,9 @@
 /**
  * Retry delays in milliseconds. Nothing is resent before a reply could have arrived.
  *
- * The values apply in real time, which is called "full pace" (see src/faults/pace.ts). All other paces are slow motion:
- * they stretch the timers and delay messages. For example, the pace "normal" makes timers 20 times as long, and a round
- * trip takes up to 900 ms. That corresponds to 900 / 20 = 45 ms here.
+ * The values are for real time ("full pace" in src/faults/pace.ts). Slow motion stretches the timers and also delays
+ * messages, so the values must allow for that delay. For example, the pace "normal" makes timers 20 times as long, and
+ * a round trip takes up to 900 ms. So a resend delay must exceed 900 / 20 = 45 ms.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

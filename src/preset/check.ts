@@ -102,7 +102,7 @@ type PresetOrigin = {
   readonly name: string;
   /** The seed for presets without one. */
   readonly seed: number;
-  /** The data as the user wrote them. */
+  /** The preset as the user wrote it. */
   readonly data: unknown;
 };
 

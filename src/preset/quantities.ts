@@ -2,8 +2,8 @@
  * Schemas ("shapes") of the simple values in a preset: durations, ratios, ids, client values. Each value is checked,
  * and then converted to a number or text.
  *
- * `about` is the help text that an editor shows. In a pipe, it must come before the conversion, since the JSON Schema
- * generator ignores everything from the conversion on.
+ * The parameter `about` is the help text that an editor shows. Put it before the conversion in `v.pipe(...)`, since the
+ * JSON Schema generator stops reading at the conversion.
  */
 import * as v from 'valibot';
 import { quote } from './problem.js';

@@ -75,8 +75,8 @@ export const singleDecreeShape = sectionShape({
 });
 
 /**
- * The union of all protocols. To check a file, use the shape for its kind (kind.ts), since the errors of a union are
- * unclear.
+ * The schema that accepts a preset of any protocol. Its error messages are unclear, so check a file with the schema of
+ * its own protocol instead (see kind.ts).
  */
 export const presetShape = v.pipe(
   v.union([singleDecreeShape, logShape, multicastShape]),

@@ -20,8 +20,8 @@ import { type DataPath, type UncheckedPresetResult, quote } from './problem.js';
 const nestingMax = 40;
 
 /**
- * Parses YAML. Returns null if the text is nested too deep. The caller must check for duplicate keys, since the parser
- * needs quadratic time for that.
+ * Parses YAML. Returns null if the text is nested too deep. The caller must check for duplicate keys. The parser's own
+ * check is turned off, since it takes quadratic time.
  */
 export function parsePlainYaml(text: string, lineCounter = new LineCounter()): Document.Parsed | null {
   try {
@@ -121,8 +121,8 @@ function keepClientValuesAsText(root: unknown): void {
 }
 
 /**
- * Returns the position of the deepest existing part of the path. If that part is the value of a key, returns the
- * position of the key.
+ * Returns the offset in the file of the entry at `path`. If the entry is missing, uses its closest existing ancestor.
+ * For a `key: value` entry, the offset points at the key.
  */
 function offsetOfPath(root: unknown, path: DataPath): number {
   let offset = offsetOf(root);

@@ -4,9 +4,7 @@ import type { Session } from '../schema/session.js';
 import { startReadingRecording, cutShortReason, type Recording, unreadableRestReason } from './read.js';
 import { recordsPerBatch, endRecordAfter, type OpenedRecording, recordedSession } from './session.js';
 
-/**
- * Size above which a file stays on the disk. In memory, records take three to four times as much room as in the file.
- */
+/** Larger files are not loaded into memory, where records take three to four times as much room as on disk. */
 const inMemoryBytesMax = 32 * 1024 * 1024;
 
 /**

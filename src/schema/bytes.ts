@@ -106,8 +106,8 @@ const uint32Max = 0xffff_ffff;
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * Results share one large buffer if they are at most this many bytes long. Allocating a small buffer for each result
- * would cost more than copying its bytes.
+ * A writer's output is stored in one large, shared buffer if it has at most this many bytes. For short output,
+ * allocating a separate buffer would cost more than copying the bytes.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();
@@ -216,10 +216,7 @@ function writeUtf8(writer: ByteWriter, text: string, bytesMax: number): number {
   return written;
 }
 
-/**
- * Whether `value` is an unsigned integer up to `max`. `>>> 0` changes every number that is not an unsigned 32-bit
- * integer.
- */
+/** Whether `value` is an unsigned integer up to `max`. Only unsigned 32-bit integers are unchanged by `>>> 0`. */
 const isUint = (value: number, max: number): boolean => value >>> 0 === value && value <= max;
 
 /** Makes room for `count` bytes. Returns the position of the first byte. */

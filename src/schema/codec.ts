@@ -1,6 +1,8 @@
 /**
- * Creates writers and readers from tables of fields. An encoding writes and reads one value. A layout lists the fields
- * of an object with their encodings. A codec contains the layouts of many types, each with a code.
+ * Builds binary writers and readers from a description of each type's fields.
+ * - An encoding writes and reads one value, such as a number.
+ * - A layout describes one type of object. It gives the encoding of each field.
+ * - A codec is a set of layouts. A numeric code identifies each layout.
  */
 import type { ByteReader, ByteWriter } from './bytes.js';
 

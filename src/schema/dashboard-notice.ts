@@ -35,7 +35,7 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
     const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
     return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
   } catch {
-    return null; // Not JSON. The notice is authenticated, so it is not noise: we assume a later paxos-tui sent it.
+    return null; // Not JSON, yet authenticated. We assume that a newer version of paxos-tui sent the notice.
   }
 }
 

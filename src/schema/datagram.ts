@@ -45,7 +45,7 @@ export type DatagramHeader = {
   readonly configurationDigest: number;
   readonly from: NodeId;
   readonly incarnation: number;
-  /** The disk of the sender. */
+  /** The id of the sender's disk. */
   readonly disk: string;
   readonly to: NodeId;
   /** The receiver's disk, or `unknownDiskId`. */
@@ -61,8 +61,8 @@ const magic = 0x5058;
 const datagramVersion = 1;
 
 /**
- * Length of the header: magic 2, version 1, cluster 8, digest 4, from 4, incarnation 4, disk of the sender 8, to 4,
- * disk of the receiver 8, step 4, part 4, type 1.
+ * Length of the header. The fields, with their sizes in bytes: magic (2), version (1), cluster (8), digest (4),
+ * sender (4), incarnation (4), sender's disk (8), receiver (4), receiver's disk (8), step (4), part (4), type (1).
  */
 const headerBytes = 52;
 /** Offset of the header fields `step` and `part`, which come just before the message type. */

@@ -16,8 +16,8 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * The hub's clock (machine-clock.ts). `zeroMs` is what that clock showed at the start of the run. A process that can
-   * read the same clock measures `atMs` from `zeroMs`.
+   * The hub's clock (machine-clock.ts). `zeroMs` is its reading when the cluster started. If a process can read this
+   * clock too, its timestamps (`atMs`) count from `zeroMs`.
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
@@ -135,8 +135,8 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the start of the run (`atMs` 0) as a time on this process's clock. If the hub uses a different clock, `name`
- * is null. The time is then estimated from the wall clock, which is exact enough for display.
+ * Returns the cluster's start time (`zeroMs`) on this process's clock. If the hub uses a different clock, the returned
+ * `name` is null and `zeroMs` is only an estimate from `Date.now()`. The estimate is good enough for display.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;

@@ -82,7 +82,7 @@ const codec = createCodec<PersistRecord>(diskRecordTable);
 /** Returns the type of a record, or null for an unknown code. */
 export const diskRecordTypeOf = (code: number): PersistRecord['type'] | null => codec.byCode[code]?.type ?? null;
 
-/** Encodes a record. Throws a RangeError if the record could not be read back. */
+/** Encodes a record. Throws a RangeError if a reader would be unable to decode it. */
 export function encodeDiskRecord(record: PersistRecord): Uint8Array {
   const writer = createByteWriter();
   const layout = codec.layoutOf(record);

@@ -115,7 +115,7 @@ export type PlayState = {
   readonly canRedo: boolean;
   /** Whether the user has played commands that are not saved in a file. */
   readonly isUnsaved: boolean;
-  /** The first word of each command. */
+  /** The names of the available commands, such as "deliver". */
   readonly commandVerbs: readonly string[];
 };
 

@@ -1,7 +1,7 @@
 /**
- * Closes a link to another host if nothing arrives for a while. A host that goes to sleep or loses its network does not
- * close its links. TCP would notice this only after a quarter of an hour. Both sides send pings, so a working link is
- * never silent.
+ * Closes a link to another host if nothing arrives for a while. Both sides send pings, so silence means that the other
+ * host is unreachable. For example, it may be asleep or offline. TCP alone would need a quarter of an hour to detect a
+ * dead link.
  */
 import type { Socket } from 'node:net';
 

@@ -20,8 +20,9 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * An event that a real or simulated node reports, other than a step that it took. The type includes `StepRecord`
- * anyway, because a node sends its current state in that format when a dashboard attaches.
+ * A report of a real or simulated node: a delivery fault, a refused datagram, a disk sync, or the node's current state.
+ * The node sends its state when a dashboard attaches. That report has the format of a `StepRecord`, but is not a real
+ * step.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -43,7 +44,7 @@ export type TraceReducer = {
 /** Minimum time between two reports of counts. */
 export const activityCountsIntervalMs = 250;
 
-/** If this number of events is waiting, they are reported before `batchDelayMs` has passed. */
+/** Maximum number of events in a batch. A full batch is reported at once, without waiting for `batchDelayMs`. */
 const batchedEventsMax = 256;
 
 /**

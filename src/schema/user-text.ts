@@ -46,7 +46,7 @@ function splitLines(bytes: Uint8Array): readonly Uint8Array[] {
 
 export type Utf16Encoding = 'utf-16le' | 'utf-16be';
 
-/** Recognises UTF-16 by its byte-order mark, or by the zero in every other byte of plain text. */
+/** Recognises UTF-16 by its byte-order mark, or by its zeros: ASCII text in UTF-16 has a zero in every second byte. */
 export function detectUtf16(bytes: Uint8Array): Utf16Encoding | null {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';

@@ -298,8 +298,8 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Nodes whose disk was replaced, so they may not vote. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * Whether consecutive losses count as a burst. This needs a fault rule that loses messages in bursts. There must also
-   * be no partition, since a partition causes consecutive losses too.
+   * Whether consecutive losses count as a burst. True while a fault rule drops messages in bursts. False during a
+   * partition, since a partition causes consecutive losses too.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */

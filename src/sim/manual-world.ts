@@ -141,8 +141,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // If the log starts with only one member, this member probes the joining nodes before it bootstraps the log. The
-  // joining nodes do not answer, so the timer must fire several times.
+  // A sole initial member probes the joining nodes before it bootstraps the log. They do not answer here, so we fire
+  // the member's 'join-resend' timer until it stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

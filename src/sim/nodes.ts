@@ -195,8 +195,8 @@ export function startNode(nodes: SimulatedNodes, node: NodeId): void {
 }
 
 /**
- * Starts a second process of a node while the first one runs, with a disk of its own. Both processes receive the
- * messages to the node's group. Returns the key of the second process.
+ * Starts a second process of a running node. The new process gets its own disk. Both processes receive the messages to
+ * the node's group. Returns the key of the new process.
  */
 export function startSecondProcess(nodes: SimulatedNodes, node: NodeId): NodeId {
   const count = nodes.secondProcesses.filter((secondProcess) => secondProcess.node === node).length + 1;
@@ -232,7 +232,8 @@ export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: st
   byProcessKey.get(node)?.disk.id === disk;
 
 /**
- * Whether the node may vote. It votes only with its first disk, so it never votes again after this disk was replaced.
+ * Whether the node may vote. A node may vote only while it has its original disk. Standalone nodes and second processes
+ * are exempt from this check.
  */
 export function hasVotingDisk(nodes: SimulatedNodes, node: NodeId): boolean {
   if (nodes.options.isStandalone === true || processNumberOf(node) > 0) return true;
@@ -255,7 +256,7 @@ export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill
 
 /**
  * Restarts the node, and kills it first if it is running. If the node is wiped or its storage is in memory, it gets a
- * new disk and is no longer allowed to vote.
+ * new disk. It has then lost its promises, so it may no longer vote.
  */
 export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, keepsUnsynced: boolean): void {
   endNode(nodes, node, 'kill', keepsUnsynced);

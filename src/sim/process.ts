@@ -1,5 +1,6 @@
 /**
- * One incarnation of a simulated node: the same machine and node runner as in a worker process, on a simulated disk.
+ * One incarnation of a simulated node. It runs the same protocol code and `NodeRunner` as a real worker process, but on
+ * a simulated disk.
  */
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
@@ -69,10 +70,7 @@ export type SharedSettings = {
   readonly wireFormat: WireFormat;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly bugs: Bugs;
-  /**
-   * Whether a message that a node sends to itself travels like all others. If this is absent, such messages arrive at
-   * once.
-   */
+  /** Returns whether a node's message to itself goes through the network. By default, it arrives at once. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /** Joins the messages of several steps, as in `WorldOptions`. */
   readonly joinSends?: typeof joinSends;

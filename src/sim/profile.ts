@@ -1,6 +1,6 @@
 /**
- * The choices of a random schedule. All entries of a list are equally likely, so an entry that is listed twice is twice
- * as likely. The default profile suits every run. Other profiles make one kind of fault common.
+ * A profile lists the faults and settings from which a random schedule picks. To make an entry twice as likely, list it
+ * twice. The default profile is for general use. Other profiles make one kind of fault common.
  */
 
 import type { FaultRule } from '../faults/settings.js';
@@ -12,11 +12,11 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly SingleDecreeFaultName[];
   /** The nodes that the faults hit. Null: any node, but proposers and acceptors more often than others. */
   readonly victims: 'proposers' | 'acceptors' | null;
-  /** One schedule in this many lets the faults take away the quorum. */
+  /** How often a schedule may lose its quorum. For example, 20 means one schedule in twenty. */
   readonly runsPerQuorumLoss: number;
   /**
-   * The random action 'decree' opens a new decree only while there are fewer decrees than this. A long schedule can
-   * exceed the limit, since it also opens a decree each time that the faults begin again.
+   * The entry 'decree' in `faults` does nothing once this many decrees exist. A long schedule can still have more,
+   * since every new round of faults opens a decree too.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -28,8 +28,9 @@ export type NetworkFaultProfile = {
   readonly faultsMax: number;
   /** Possible lengths of a phase with random faults. */
   readonly faultPhaseDurationsMs: readonly number[];
-  /** The longest time that a link stays cut or a node stays down. */
+  /** The longest time that a link stays cut. */
   readonly linkCutMaxMs: number;
+  /** The longest time that a node stays down. */
   readonly restartDelayMaxMs: number;
   /** Maximum duration of a partition. */
   readonly partitionMaxMs: number;
@@ -38,7 +39,10 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Possible values for the maximum delay of a message that no fault affects. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /** With a value of n, 1 in n schedules puts all nodes far apart, so that every message is slow. 0 means never. */
+  /**
+   * How often a schedule makes every message slow, as if all nodes were far apart. For example, 12 means one schedule
+   * in twelve. 0 means never.
+   */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

@@ -39,7 +39,7 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /** Whether `preset.expect` was met. With random faults: whether everything was decided after the faults. */
+  /** The result of checking `preset.expect`. With random faults, we expect instead that everything gets decided. */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;

@@ -21,8 +21,8 @@ export type SeedsReport = {
   /** Failures in ascending order of the seeds. */
   readonly failures: readonly SeedFailure[];
   /**
-   * Number of seeds that reached each coverage goal. For random walks: how often each combination of message and
-   * receiver was seen.
+   * Coverage counts, by name. With random faults, each count is the number of seeds that reached a coverage goal. With
+   * random walks, each count says how often one kind of receiver got one kind of message.
    */
   readonly sightings: { readonly [name: string]: number };
 };

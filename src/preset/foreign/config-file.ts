@@ -73,7 +73,10 @@ const isLoopback = ({ host }: ReplicaAddress): boolean => host === 'localhost' |
 
 const expectedLineMessage = 'expected a line such as "localhost 10000"';
 
-/** Parses `localhost 10000` or `localhost:10000`, with an id at either end. Returns null for other lines. */
+/**
+ * Parses `localhost 10000` or `localhost:10000`. An optional id comes first or last, as in `0 localhost:10000`. Returns
+ * null for other lines.
+ */
 export function parseReplicaLine(line: string): ReplicaAddress | null {
   const words = line.split(/[\s,;]+|(?<=[a-z\d]):(?=\d+(?:[\s,;]|$))/i);
   const isNumber = (word: string | undefined): boolean => /^\d+$/.test(word ?? '');

@@ -86,7 +86,7 @@ const configFileAdvice = (exampleLine: string): string =>
  */
 const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \t]*=|[ \t]+\d+[ \t]+[\w-]+[:.]).*/im;
 
-/** Returns advice if the file is Python code or a notebook, such as which file to open instead. Otherwise null. */
+/** Returns advice on what to do instead if the file is Python code or a notebook. Returns null for other files. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file))
     return `${file}: notebooks are not supported; for a similar playground, run "paxos-tui play"`;

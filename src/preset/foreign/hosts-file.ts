@@ -1,6 +1,6 @@
 /**
- * Parses hosts.txt. The file has the numbers of proposers, acceptors and learners, and then one line for each process.
- * The id of a process is the position of its line, from 0.
+ * Parses hosts.txt. The file starts with the numbers of proposers, acceptors and learners. Then it lists the processes,
+ * one per line. The first process has id 0, the second has id 1, and so on.
  */
 
 import { formatQuantity } from '../../views/words.js';

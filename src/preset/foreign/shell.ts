@@ -179,7 +179,7 @@ function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray
 
 // Expansion of words: variables of the script, sums of whole numbers, and sequences. Nothing is executed.
 
-/** Marks a part of a value that only a shell could know. */
+/** Stands in for text that we cannot know without running the script, such as an unknown variable's value. */
 export const unknownValueMarker = '\0';
 
 export type Variables = ReadonlyMap<string, string>;

@@ -188,7 +188,7 @@ class DiagramBuilder {
     const known = open ?? this.#ended.get(key);
     if (open !== undefined) this.#ended.set(key, open);
     this.#inFlight.delete(key);
-    if (moment === null) return; // The message was sent before the time window.
+    if (moment === null) return; // The arrival is outside the time window, or is a heartbeat without effect.
     this.#arrows.push({
       from: cause.from,
       to: node,
@@ -293,12 +293,12 @@ export type DiagramSelection = {
 export const isInWindow = ({ fromMs, toMs }: DiagramSelection, atMs: number): boolean => atMs >= fromMs && atMs <= toMs;
 export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean => nodes === null || nodes.has(node);
 
-// The records that a diagram of a time window needs: the records in the window, the latest records before the window,
-// and all earlier records with a lasting effect. A short recording is kept completely.
+// Selects the records for a diagram of a time window. Records from long before the window are dropped, unless they
+// still matter, such as a change of leader (see `hasLastingEffect`).
 
 /**
- * Old records are dropped only after this many have been read, so a shorter recording is kept whole. If the time window
- * needs more records, the limit grows to twice the number needed.
+ * Number of records in memory at which we start to drop old ones. A shorter recording is kept whole. If dropping frees
+ * too little room, the limit is raised to twice the number of remaining records.
  */
 const keptRecordsMax = 40_000;
 /**

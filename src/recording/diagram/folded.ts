@@ -93,7 +93,7 @@ function mergeMoments(
   };
 }
 
-/** Joins equal marks and adds their nodes, as in "wants 57 (c13, c14)". */
+/** Merges equal marks into one, and appends the names of their nodes, as in "wants 57 (c13, c14)". */
 function marksWithNodes(moments: readonly Moment[], labels: ReadonlyMap<NodeId, string>): readonly Mark[] {
   const found = new Map<string, { readonly mark: Mark; readonly nodes: Set<string> }>();
   for (const { node, marks } of moments) {

@@ -35,8 +35,8 @@ const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', un
  * Returns the rows for the records after the event number `after`.
  * - A message appears where it arrives or is lost.
  * - A message still in flight appears at the bottom, if it is a request or was sent in the last step.
- * - Resends, replies beyond a quorum and routine messages are left out, unless they have an effect, led to the last
- *   record, or were sent in it.
+ * - Resends, replies beyond a quorum and routine messages are usually left out. They appear only if they had an effect,
+ *   led to the last step, or were sent in the last step.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -95,7 +95,7 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   return rows;
 }
 
-/** A small limit is enough, since we only ask whether the latest record made a value chosen. */
+/** Maximum number of turning points to keep. A few are enough: we only ask if a value was chosen in the latest step. */
 const turningPointsMax = 20;
 
 function sentMessagesOf(records: readonly TraceRecord[]): ReadonlyMap<string, Sent> {

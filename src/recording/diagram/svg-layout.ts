@@ -17,10 +17,10 @@ export type SvgLayout = {
 };
 
 export const diagramSizes = {
-  /** Distance between two lifelines. This leaves room for half of each box and the label of an arrow. */
+  /** Distance between two lifelines. An arrow's label must fit between the boxes that are centred on them. */
   column: 224,
   left: 92,
-  /** Distance from the axis to the first lifeline, and from the last lifeline to the edge. */
+  /** Margin between the time axis and the first lifeline, and between the last lifeline and the right edge. */
   side: 96,
   top: 132,
   boxLine: 17,

@@ -168,7 +168,7 @@ const labelCharactersMax = 34;
  * it.
  */
 const arrowEndOffset = 3;
-/** Length of the arrow of a lost message, as a part of the complete distance. */
+/** The arrow of a lost message covers this fraction of the way from sender to receiver. */
 const lostArrowLengthRatio = 0.8;
 
 /** Draws all arrows. Lines and labels are separate, so that the labels can be drawn on top. */

@@ -41,10 +41,10 @@ type NodeState = {
 /**
  * The disk of a node. Two disks have the same `key` if both of these hold:
  * - A restart from either disk gives the same node state.
- * - The checker finds the same durable ballots on both disks.
+ * - The checker sees the same ballots as persisted on both disks.
  *
- * Equal keys stay equal when the same records are appended, since a node restores its records one by one. In a search
- * without crashes, the key is empty.
+ * Appending the same record to both disks keeps their keys equal, since a restart applies the record to the same state.
+ * In a search without crashes, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 

@@ -26,8 +26,9 @@ export type SearchResult = SearchProgress & {
      * violation.
      */
     | { readonly state: 'violated'; readonly trail: readonly Fingerprint[]; readonly violatingStep: ViolatingStep }
-    /** The caller stopped the search, or the search has reached `statesMax`. */
+    /** The caller stopped the search. */
     | { readonly state: 'stopped' }
+    /** The search has reached `statesMax`. */
     | { readonly state: 'full' };
 };
 
@@ -286,7 +287,7 @@ function createRecentlySentFilter() {
   };
 }
 
-// The explored system, as the search uses it. States are vectors of numbers, and each has successors.
+// The interface between the search and the system that it explores. A state is a vector of numbers.
 
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
@@ -314,9 +315,9 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Creates a function that packs states for one other thread. A state refers to its parts by id, and each thread
-   * assigns its own ids. So the function also sends the definition of each part, but only once. The function from
-   * `createStateReceiver` translates the ids at the other end.
+   * Returns a function that packs states into a `StateBatch` for one other thread. A state consists of ids, such as the
+   * id of a node's state, and each thread assigns its own ids. So the definition of each id is sent too, but only once.
+   * The other thread translates the ids with `createStateReceiver`.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;
@@ -347,9 +348,9 @@ export const createVisitedStates = (): VisitedStates => new VisitedTable();
  * A hash table that maps the fingerprint of each visited state to the fingerprint of its parent. It uses open
  * addressing with linear probing, and grows when it is two thirds full.
  *
- * A fingerprint is two numbers. The second number is never 0, so 0 marks an empty bucket. The highest bits of
- * that number select the bucket. Growing the table only adds a lower bit, so entries keep their order. Parents are in a
- * separate array, since most lookups do not need them.
+ * A fingerprint is two numbers. The second number is never 0, so 0 marks an empty bucket. The highest bits of that
+ * number select the bucket. When the table doubles, bucket i thus splits into 2i and 2i + 1, and entries keep their
+ * order. Parents are in a separate array, since most lookups do not need them.
  */
 class VisitedTable implements VisitedStates {
   #bits = initialTableBits;

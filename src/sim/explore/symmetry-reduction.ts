@@ -75,8 +75,8 @@ export function createSymmetryReduction(options: Options): SymmetryReduction {
 }
 
 /**
- * The sort key of an acceptor covers its column (its state, and the messages to and from it), and what each proposer
- * and learner knows about it.
+ * Returns a function that computes an acceptor's sort key. The key is a hash of the acceptor's state, its incoming and
+ * outgoing messages, and what each proposer and learner knows about the acceptor.
  */
 function createSortKeys({ layout, acceptors, nodes, acceptorSteps }: Options) {
   const { proposerLearnerCount, firstAcceptorIndex: first } = layout;

@@ -5,7 +5,7 @@ import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../pa
 export type BugDescription = {
   /** Describes the bug in a few short sentences. */
   readonly sentence: string;
-  /** The first property other than agreement that the bug violates. */
+  /** The property that is violated first when the bug strikes. Agreement does not count. */
   readonly breaks: PropertyName;
   /** A system or paper that shipped or describes the bug; null if none is known for certain. */
   readonly known: string | null;

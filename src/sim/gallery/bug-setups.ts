@@ -114,7 +114,7 @@ const wipedAcceptors: SingleDecreeFaultProfile = {
   fixedRules: [lossRule(['decision'], 1), lossRule(['accept'], 0.6)],
 };
 
-/** Proposers crash, and get requests of other clients after the restart. */
+/** Proposers crash and restart. They then get a request from a different client, and may propose another value. */
 const crashingProposers: SingleDecreeFaultProfile = {
   ...crashingAcceptors,
   victims: 'proposers',
@@ -238,7 +238,7 @@ const lossyPhase2: LogFaultProfile = {
   fixedRules: [lossRule(['slot-accept', 'slot-accepted'], 0.4)],
 };
 
-/** Replicas that fall behind catch up with a snapshot. */
+/** Snapshots are frequent, so a lagging replica needs a snapshot to catch up. */
 const frequentSnapshots: LogFaultProfile = { ...changingLeaders, snapshotEveryChoices: [2, 3], windowChoices: [4] };
 
 /** Clients receive few replies, and repeat every request. */

@@ -237,7 +237,10 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
-  /** With a value of n, 1 in n schedules has values so large that promises and snapshots need several messages. */
+  /**
+   * How often a schedule uses very large values, so that promises and snapshots need several messages. For example, 4
+   * means one schedule in four.
+   */
   readonly runsPerLargeValues: number;
   /**
    * One in `runsPerHighLoad` schedules simulates high load: a node handles all messages that arrived during a disk

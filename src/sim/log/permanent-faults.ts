@@ -1,6 +1,6 @@
 /**
- * Permanent faults of a replicated log. Paxos must make progress despite these faults, so they expose a protocol that
- * makes progress only in a fault-free cluster. They begin after all random faults have ended. Examples:
+ * Permanent faults of a replicated log. They begin after all random faults have ended. They test that the protocol
+ * makes progress even if the cluster never becomes fault-free. Examples:
  * - Some links stay cut in one direction.
  * - Only as many members remain as a quorum needs.
  * - All links are slow.
@@ -49,9 +49,9 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Pauses the leader, and cuts off as many members as the quorums can spare. A client then asks to remove one more
- * member. So when the leader resumes, its socket may hold both this request and old replies from the lost members. Call
- * this function only when every earlier request is answered.
+ * Pauses the leader, and then cuts off members until a bare quorum is left. A client then asks to remove a member of
+ * that quorum. When the leader resumes, it may read this request together with replies that were sent before the cut.
+ * Call this function only when every earlier request is answered.
  */
 export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, preset } = logFaultContext;
@@ -260,7 +260,7 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // A replica that is not a member is stopped only half of the time.
+    // A non-member is stopped only half of the time. `isSpared` means that the log can do without the node.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
     const isSpared =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&

@@ -1,7 +1,7 @@
 /**
- * Scales down the preset of a replicated log. The small copy is the same kind of cluster, but thousands of its runs
- * take as long as one run of the original. It also makes rare cases common: the window has only a few slots, snapshots
- * are frequent, and promises need several messages.
+ * Scales down the preset of a replicated log. The small copy is the same kind of cluster, but is thousands of times
+ * faster to simulate. It also makes rare cases common: the window has only a few slots, snapshots are frequent, and
+ * promises need several messages.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { logSettingsOf } from '../../paxos/configuration.js';

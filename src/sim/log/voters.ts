@@ -60,8 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Only replicas that already know the members count towards the quorums. If too few of them were left, the log would
-  // stall: the replica that created the log at startup cannot create it a second time.
+  // Only replicas that already know the members count towards the quorums. With too few of these replicas, the log
+  // would stall for good, since it is bootstrapped only once.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 

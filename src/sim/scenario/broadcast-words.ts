@@ -52,8 +52,10 @@ const describeConfiguration = ({ number, members }: MemberConfiguration): string
 const describeMember = ({ node, disk }: Member): string => describeProcess(node, disk);
 
 /**
- * Names a process by its node and disk. "a1" has its first disk, and "a1#2" its second. If p1 was started twice, "p1'"
- * is the second process.
+ * Names a process by its node and disk. Examples:
+ * - `a1` is acceptor 1 with its first disk.
+ * - `a1#2` is acceptor 1 with its second disk.
+ * - `p1'` (with a prime) is the second process of proposer 1, which was started twice.
  */
 function describeProcess(node: NodeId, disk: string): string {
   const name = `${groupOf(node)?.charAt(0) ?? 'n'}${idInGroup(node)}`;

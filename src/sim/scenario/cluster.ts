@@ -310,8 +310,8 @@ const defaultBroadcastOptions = {
 type BroadcastClusterOptions = typeof defaultBroadcastOptions;
 
 /**
- * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1. A slot has
- * one value. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors.
+ * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1. The batch
+ * size defaults to 1. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors.
  */
 function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayout> {
   const invalid = (text: string, usage: string): ParseError => ({

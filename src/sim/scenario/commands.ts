@@ -101,7 +101,7 @@ const commandRefusalsFor = ({ preset }: ScenarioCluster): CommandRefusals =>
  * - A node is named by its label. A timer is named as in "r0 heartbeat": the node, then the start of the timer's
  *   description.
  * - A message in flight is named as in "p0->a2 prepare". Append "[2]" for the second match.
- * - "all", a message type, "from=" and "to=" select several messages.
+ * - To select several messages, write "all", or filters such as "prepare", "from=p0" and "to=a2".
  * - `quietly` before a command prints only the main events: new leaders, proposals, decisions, applied values and
  *   replies to clients.
  */
@@ -368,7 +368,7 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // The crash ends the pending sync. Later syncs of this disk are still held.
+    // Discards the pending sync, by calling `holdDisk` again. Later syncs still wait for a `sync` command.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);

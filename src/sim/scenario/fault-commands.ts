@@ -39,7 +39,7 @@ export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
       (scenario, cluster, words) => nodeFaultCommand(scenario, cluster, verb, words),
     ]),
   ),
-  // The name in version 0.1.0 was `plan-crash`.
+  // Version 0.1.0's name for the commands `crash` and `spare`.
   'plan-crash': (scenario, cluster, words) =>
     words[1] === 'never'
       ? nodeFaultCommand(scenario, cluster, 'spare', words.slice(0, 1))
@@ -135,8 +135,8 @@ function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: b
 }
 
 /**
- * Holds the named messages at their receivers, for example "prepare p0 -> a2". This replaces earlier holds, and
- * "nothing" ends them.
+ * Holds the named messages at their receivers, as in `hold prepare p0 -> a2`. Each `hold` command replaces the previous
+ * one. The command `hold nothing` stops holding messages.
  */
 function holdCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
   const { world } = cluster;

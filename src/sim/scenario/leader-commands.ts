@@ -180,7 +180,7 @@ function dropMessages({ world }: ScenarioCluster, isGone: (datagram: Datagram) =
 
 /** Maximum number of status messages that an acceptor sends before it reports that it has no leader. */
 const acceptorStatusesMax = 6;
-/** Maximum number of probes that a proposer sends before it campaigns. */
+/** `bootstrapBroadcast` gives up after it has fired the candidate's probe timer this many times. */
 const acceptorProbesMax = 16;
 
 const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'acceptor-status', 'catch-up', 'decisions'];

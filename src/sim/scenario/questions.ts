@@ -35,12 +35,11 @@ export type QuestionRule = {
 };
 
 /**
- * Parses questions.txt, which has one paragraph per question. Its lines are, in order:
+ * Parses questions.txt, which has one paragraph per question. A paragraph has these lines, in order:
  * - the question
  * - the answer
  * - optional lines "also WORDS", with more search terms
- * - "without BUG, BUG, ...": the bugs that break the rules behind the answer. "BUG in SCENARIO" also names the scenario
- *   to play.
+ * - "without BUG, BUG, ...": the bugs that demonstrate the answer. "BUG in SCENARIO" also names the scenario to play.
  *
  * A line that begins with # names the topic of the questions after it.
  */
@@ -89,12 +88,13 @@ export type QuestionRun = {
 };
 
 /**
- * Shows why a rule of Paxos is needed. Plays a scenario twice: with correct Paxos, and with `bug`, which breaks the
- * rule. Impossible commands are skipped. The correct run continues until the cluster has decided. The broken run ends
- * at the violation that `worstFailure` picks. The scenario's comments appear only in the run that they were written
- * for.
+ * Shows why a rule of Paxos is needed, by playing a scenario twice. Impossible commands are skipped.
+ * - `withRule` uses correct Paxos, and continues until the cluster has decided.
+ * - `withoutRule` uses `bug`, which breaks the rule. It ends at the worst violation.
  *
- * `galleryText` is the example scenario that ships for `bug`. Its opening comment states the rule.
+ * The scenario's comments go to `withoutRule` if the scenario names the bug, and otherwise to `withRule`.
+ *
+ * `galleryText` is the bug's own example scenario. The rule is quoted from its opening comment.
  */
 export function playQuestion(
   scenario: string,

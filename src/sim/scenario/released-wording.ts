@@ -13,8 +13,9 @@ import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Pairs of released and current wording. The pairs are applied to both lines, so the current text must not match the
- * released one. A verdict, obstacle or refusal needs a pair only if it mentions no node or number (see `factsOf`).
+ * Pairs of released and current wording. The replacements also run on lines that are already current, so a pair's
+ * pattern must not match its own replacement. A verdict, obstacle or refusal needs a pair only if it mentions no node
+ * or number (see `factsOf`).
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -83,8 +84,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
 ];
 
 /**
- * Matches current sentences that quote an operation or a key, which the released ones did not. Joining the groups of a
- * match drops these quotes, so that `factsOf` finds the same facts in both.
+ * Matches sentences that put an operation or a key in quotes. Released versions printed no quotes there. The quotes are
+ * removed, so that `factsOf` finds the same facts in the old and the new sentence.
  */
 const newQuotePatterns: readonly RegExp[] = [
   /(still waits for the answer to )"(.*)"(, although there were no faults)/,

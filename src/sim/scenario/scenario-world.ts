@@ -156,7 +156,7 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
   return reportClusterStarted(scenario, cluster, ids, 'know the first members');
 }
 
-/** Returns an answer which says that the nodes are up. The answer leaves out the steps that led to this state. */
+/** Returns the command output "... are up and ...". The output omits the individual steps of the startup. */
 function reportClusterStarted(
   scenario: ScenarioState,
   { label }: ScenarioCluster,

@@ -112,7 +112,7 @@ export const withCurrentNamesInCommand = (command: string): string =>
     withCurrentMessageName(withCurrentMessageName(name, 'log'), 'broadcast'),
   );
 
-/** Whether the text begins with the words of a command. */
+/** Whether `text`, such as the description of a message, begins with the `words` that the user typed to select it. */
 export const matchesSelection = (words: string, text: string, nodes: ReadonlyMap<string, NodeId>): boolean =>
   isWordPrefix(words, text) || isWordPrefix(withNodeNumbers(words, nodes), withNodeNumbers(text, nodes));
 

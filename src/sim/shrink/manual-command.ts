@@ -132,7 +132,7 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 
 /**
  * Substitutes new decree numbers, ballots and values in a message. A log message gets only a new ballot, and an
- * election message stays unchanged: in those messages, `matchingDatagram` does not need the other fields to match.
+ * election message stays unchanged. That is enough for `matchingDatagram` to find the message during the replay.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

@@ -12,7 +12,7 @@ import { smallerClusters, smallerLogClusters } from './smaller-cluster.js';
 
 export type MinimisedScript = {
   readonly playedScript: PlayedScript;
-  /** Whether no single command can be removed. False if the search stopped at its budget. */
+  /** Whether every remaining command is needed. False if the search ran out of budget. */
   readonly isMinimal: boolean;
 };
 
@@ -60,7 +60,7 @@ class ScriptSearch {
     return this.player.playedCommandCount >= this.#budgetEnd;
   }
 
-  /** Replays the script. If it still fails, it becomes the best script. */
+  /** Replays the script. If it still reproduces the violation, keeps it as `bestScript`. */
   #tryScript(script: ShrinkScript): boolean {
     if (this.isExhausted) return false;
     const played = this.player.play(script) ?? this.#playLoosely(script);
@@ -128,7 +128,10 @@ class ScriptSearch {
     for (let isSmaller = true; isSmaller && !this.isExhausted; ) isSmaller = this.#trySmallerCluster();
   }
 
-  /** Brings the commands into a readable order and simplifies values. The script must stay minimal. */
+  /**
+   * Brings the commands into a readable order and simplifies values. Drops commands that the new order makes
+   * unnecessary.
+   */
   makeReadable(): void {
     for (let before = -1; before !== this.size && !this.isExhausted; ) {
       before = this.size;

@@ -153,7 +153,7 @@ class TraceReader {
     if (!this.#isSelected('decree' in message ? message.decree : null)) return;
     const key = deliveryKey(cause, to);
     const copies = this.copies.get(key) ?? 1;
-    this.copies.delete(key); // All copies are made before the first one is delivered.
+    this.copies.delete(key); // The first delivery adds all `duplicate` commands, so later deliveries must add none.
     for (let copy = 1; copy < copies; copy++) this.#addCommand({ type: 'duplicate', from, to, message }, null);
     this.#addCommand({ type: 'deliver', from, to, message }, opens);
   }
@@ -212,8 +212,8 @@ class TraceReader {
 }
 
 /**
- * `hold-disk` delays a node's syncs until a `sync` command, and stays in effect after a crash. The restarted node's
- * writes would then never become durable. So this function adds a `sync` after each later delivery or timer at that
+ * Adds `sync` commands for nodes that crash after a `hold-disk` command. The hold outlasts the crash, so the restarted
+ * node's writes become durable only on a `sync`. From the crash on, one `sync` follows each delivery or timer at that
  * node.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
@@ -257,11 +257,11 @@ type ClientRequest = {
 };
 
 /**
- * Guesses which commands made the node write `record`, and returns all candidates. `requests` contains the client
- * requests to all proposers. A wrong guess does no harm:
- * - If a command is impossible, the replay skips it.
- * - If a command changes the node's memory, the crash right after these commands erases the change.
- * - If a later command needs the same message, that message is still in flight, since only a copy is delivered.
+ * Guesses which commands made the node write `record` just before it crashed, and returns all candidates. `requests`
+ * contains the client requests to all proposers. A wrong guess does no harm:
+ * - The replay skips impossible commands.
+ * - The crash erases any change to the node's memory.
+ * - A guess delivers only a copy of a message, so the original stays in flight for later commands.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -295,8 +295,8 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns the commands that may have made a replica write a promise or a vote. Other records need no command. They
- * hold things that the replica also reports, or that it can learn again after the restart, such as decisions.
+ * Returns the commands that may have made a replica write a promise or a vote. Other records need no command. Their
+ * content is already in the trace, or the replica can learn it again after the restart (a decision, for example).
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

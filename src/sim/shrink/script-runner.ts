@@ -170,7 +170,7 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // The crash ends the pending sync. Later syncs of this disk are still held.
+      // Discards the pending sync, by calling `holdDisk` again. Later syncs still wait for a `sync` command.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -331,7 +331,7 @@ export function causalPast(
   return commands.filter((_, place) => needed.has(place));
 }
 
-/** Returns the node whose state the action changes, or null unless there is exactly one. */
+/** Returns the one node that the action affects. Returns null for 'open-decree', which has no single node. */
 function changedNode(action: ManualAction): NodeId | null {
   switch (action.type) {
     case 'propose':

@@ -164,7 +164,7 @@ function reproduceLogViolation(
   runner: ScriptRunner,
 ): ReproducedViolation {
   const [run] = trace;
-  // The preset of the run record also contains the random settings of the schedule.
+  // We need the preset from the 'run' record, since it includes the settings that the schedule chose at random.
   if (run?.kind !== 'run') throw new Error('a trace that does not begin with its run');
   const { configuration } = run.preset;
   const shape = clusterSpecOf(configuration);

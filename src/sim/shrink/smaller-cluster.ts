@@ -55,8 +55,8 @@ export function withRemainingNodes(
 }
 
 /**
- * Renames the nodes in a command, including the nodes in its ballots. In a replicated log, a ballot contains the
- * replica's member id instead of its node id. Ballots of a removed proposer get an unused id.
+ * Renames the nodes in a command, including the owner of each ballot. In a replicated log, the owner is a member id, so
+ * only the node id within the member id is renamed.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -72,8 +72,8 @@ function withRenamedNodes(
 }
 
 /**
- * Removes all nodes that take part in no command, in one step. Acceptors stay, since their number determines the
- * majority.
+ * Tries to remove all idle nodes at once. A node is idle if no command names it. Acceptors stay, since their number
+ * determines the majority.
  */
 function withoutIdleNodes(script: ShrinkScript, configuration: ClusterLayout): readonly ShrinkScript[] {
   const busy = new Set(script.commands.flatMap(({ action }) => nodesOf(action)));
@@ -120,7 +120,7 @@ function mergeNodes(script: ShrinkScript, stays: NodeId, leaving: readonly NodeI
   });
 }
 
-/** Merges nodes: every script command that names a node in `leaving` names the node given as `stays` instead. */
+/** Merges nodes: in every command, replaces each node in `leaving` with the node `stays`. */
 const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readonly NodeId[]): ShrinkScript => ({
   ...script,
   commands: script.commands.map((command) =>

@@ -105,16 +105,16 @@ function createFinalPhase(seed: number, decisions: DecisionTracker): FinalPhase<
 }
 
 /**
- * Chooses at random the nodes that remain: a majority of acceptors, a proposer, and a learner or client. All of them
- * must still have their disks. Returns null if there are too few such nodes.
+ * Picks at random the nodes that survive the final phase: a majority of acceptors, a proposer, and a learner or client.
+ * The acceptors and the proposer must still have their disks. Returns null if there are too few such nodes.
  */
 function drawFewestNodes(
   { world, preset, nodes }: SingleDecreeFaultContext,
   random: Random,
 ): ReadonlySet<NodeId> | null {
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // Whether the node can still take part. With in-memory storage it must be running, since a node that went down has
-  // lost its state.
+  // Whether the node still has its state. That requires its original disk. With in-memory storage, the node must also
+  // be running.
   const stands = (node: NodeId): boolean =>
     hasVotingDisk(world.nodes, node) && (preset.storage === 'disk' || !isDown(world.nodes, node));
   const survivors = new Set(nodes);
@@ -242,8 +242,8 @@ function drawCrash(random: Random, preset: Preset): CrashPlan {
 }
 
 /**
- * Chooses at random the nodes that stay healthy. Sometimes some proposers and acceptors are left out, if a decision is
- * still possible. A node that is left out stays down, or is isolated if it is running.
+ * Picks the nodes that are healthy once the faults have ended. Usually these are all nodes. Sometimes a few proposers
+ * and acceptors stay down or isolated, but only if the rest can decide without them.
  */
 function drawHealthyNodes({ world, random, preset, nodes }: SingleDecreeFaultContext): ReadonlySet<NodeId> {
   const healthyNodes = new Set(nodes);

@@ -26,8 +26,8 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * Whether an acceptor can lose its disk safely (see `PersistedConfigurations.canLoseDisk`). If this is null, only
-   * `acceptorLosingDisk` may lose its disk.
+   * A function that checks if an acceptor can safely lose its disk (see `PersistedConfigurations.canLoseDisk`). Without
+   * this function, only `acceptorLosingDisk` may lose its disk.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -86,8 +86,8 @@ const runCampaign: BroadcastWalkStep = (broadcastWalk) =>
   });
 
 /**
- * Fires the timers after which this proposer campaigns. It campaigns only if enough acceptors report that they have no
- * leader.
+ * Tries to start a campaign by firing the proposer's timers. The proposer campaigns only if enough acceptors report
+ * that they have no leader.
  */
 function runCampaignOf(
   broadcastWalk: BroadcastWalk,
@@ -270,8 +270,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // A few acceptors keep their disks. We pick acceptors that have not promised the leader's ballot. The old leader
-  // still lacks their promises, so it keeps sending prepares after the cluster has bootstrapped again.
+  // All disks are wiped, except those of the leader and a few acceptors. We pick acceptors that have not promised the
+  // leader's ballot, so that the old leader keeps resending its prepare in the new cluster.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -426,8 +426,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * The leader changes, and then all acceptors restart. All heartbeats are lost, so only accept messages tell them which
- * slots are decided. They may thus restart without recent decisions that the new leader assumes they have.
+ * Replaces the leader, and then restarts all acceptors. Heartbeats, which announce decisions, are lost meanwhile. So
+ * the acceptors may miss the latest decisions, although the new leader assumes that they know them.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -487,8 +487,8 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * The cluster bootstraps again, but a few acceptors keep their old data, with higher ballots than the new cluster's.
- * Then all acceptors restart, and no node knows which proposer led the old cluster and which the new one.
+ * Bootstraps the cluster again, while a few acceptors keep their old data. Their old ballots are higher than the new
+ * cluster's ballots. Then all acceptors restart, and no node remembers the leader of either cluster.
  */
 const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;

@@ -1,6 +1,6 @@
 /**
- * Rare situations in which a random walk over a log may start. Random steps seldom reach them, since they need many
- * events in a row.
+ * Sets up rare situations as starting points for a random walk over a log. Each situation needs many specific events in
+ * a row, so random steps seldom reach it.
  */
 import type { MessageType } from '../../paxos/message.js';
 import { firstDecree } from '../../schema/preset.js';
@@ -65,7 +65,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // If a member runs as two processes, each could bootstrap its own log.
+  // Gives up if a member runs as two processes, since each process could bootstrap its own log.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -189,8 +189,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const { length: size } = members;
   if (!walk.isLeader(node)) electLeader(logWalk, node);
   hear(tell(walk.pick(clients), `members quorums 2+${size - 1}`));
-  // This situation needs a ballot that only one other member has promised, but all members have promised the current
-  // one. So the leader restarts and campaigns with a new ballot, whose prepare reaches only one member.
+  // We need a ballot that only the leader and `leaver` have promised. So the leader restarts and campaigns with a new
+  // ballot, and its prepare does not reach the other members.
   cluster.restartProcess(node);
   for (const voter of [leaver, ...others])
     for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
@@ -201,7 +201,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Delivers enough replies to complete the membership change, but too few to confirm the read.
+  // Adds `leaver` again. The leader gets enough replies to complete this change, but too few to confirm the read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -212,8 +212,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * A leader asks for decisions, crashes and forgets its progress. When it campaigns again, the reply to its old request
- * arrives before the promises.
+ * Delays a catch-up reply across a crash. A leader requests the decisions that it lacks, then crashes and forgets what
+ * it had learned. When it campaigns again, the old reply arrives before the promises.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;

@@ -1,10 +1,9 @@
 /**
  * Random walk over the replicas of a log. Its steps are, for example, an election with certain voters, a proposal, a
- * request for decisions, or a restart. A leader that is cut off does not notice that it was replaced, so several
- * ballots are active at once.
+ * request for decisions, or a restart. Several ballots can be active at once, since a leader that is cut off does not
+ * notice its successor.
  *
- * The walk also wipes disks, but never a disk that is needed to preserve a result that a client has received (see
- * `VoterTracker`).
+ * The walk also wipes disks, but only if every result that clients have received survives (see `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -176,8 +175,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
  * request adds, removes or replaces a member.
  *
- * Sometimes the walk requests a change while another is still pending, but only if all members have their disks. Either
- * change might be decided much later, and with a disk missing, the resulting members might lack a quorum.
+ * Sometimes the walk requests a change while another is still pending. It never does so while a member's disk is lost:
+ * one of the two changes could be decided much later and leave the cluster without a quorum.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -241,9 +240,9 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * The replicas in `gone` are about to stop for good. This function first has them elect one of the survivors. The other
- * survivors are usually cut off during this election, so the leader lacks their promises. Some replicas may restart
- * first.
+ * Elects a surviving replica as leader, before the replicas in `gone` stop for good. The other survivors are usually
+ * cut off during the election, so the leader's promises come from `gone`. Some replicas may restart before the
+ * election.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -375,7 +374,7 @@ export class VoterTracker {
   readonly #pendingChanges = new Set<string>();
   #hasAnswered = false;
 
-  /** Creates the tracker. `hasDisk` returns whether a process of this node currently has the disk. */
+  /** Creates the tracker. `hasDisk(node, disk)` returns whether a process of `node` currently uses `disk`. */
   constructor(
     private readonly isStandalone: boolean,
     private readonly hasDisk: (node: NodeId, disk: string) => boolean,

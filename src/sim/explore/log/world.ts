@@ -75,7 +75,7 @@ export type LogWorld = {
 
 const noFindings: readonly Finding[] = [];
 
-/** A state vector ends with two budgets: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
+/** Packs two budgets into a state's last number: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
 const catchUpBudgetUnit = 16;
 
 export function createLogWorld(options: LogWorldOptions): LogWorld {
@@ -232,9 +232,9 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
 }
 
 /**
- * Returns the id under which the states of a replica are stored. With symmetry reduction, all replicas that can never
- * lead share one id, so that their equal states get the same state number. For example, if only replicas 0 and 1 can
- * lead, replicas 2, 3 and 4 all use id 2.
+ * Returns the node id that a replica uses in the search. With symmetry reduction, all replicas that can never lead use
+ * the same id, so that their states can compare as equal. For example, if only replicas 0 and 1 can lead, replicas 2, 3
+ * and 4 all use id 2.
  */
 const representativeReplicaOf = ({ bounds, usesSymmetryReduction }: LogWorldOptions, place: NodeId): NodeId =>
   usesSymmetryReduction ? nodeId(Math.min(place, bounds.leaders)) : place;

@@ -76,7 +76,7 @@ export type StateLayout = {
   readonly numbersPerState: number;
   /** Number of proposers and learners. Their states come first in the vector, from index 0. */
   readonly proposerLearnerCount: number;
-  /** Index of the messages that neither come from nor go to an acceptor. */
+  /** Index of the entry for the set of messages in flight among clients, proposers and learners. */
   readonly linksIndex: number;
   /** Index of the number that says how many crashes and duplicates may still happen. */
   readonly faultBudgetIndex: number;

@@ -127,7 +127,7 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /** The node that takes the step. If the step delivers a message, this is the receiver. */
+  /** The receiver, if the input is a message. Otherwise the same as `node`. */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */

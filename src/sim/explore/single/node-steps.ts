@@ -1,7 +1,7 @@
 /**
- * The steps of acceptors. The global state stores each acceptor together with all messages to and from it; this is the
- * acceptor's "column". A step of an acceptor changes only its column, so the steps of each column are computed once and
- * cached. A promise or vote that has been counted is stored with the proposer or learner, not in the column.
+ * The steps of acceptors. An acceptor's "column" is its state plus all messages in flight to and from it. A step of an
+ * acceptor changes only its column, so the steps of each column are computed once and cached. A promise or vote leaves
+ * the column when it is delivered. The proposer or learner that counts it then stores it.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -65,8 +65,8 @@ type AcceptorMove = {
 };
 
 /**
- * A message in flight from an acceptor to another node. The message is stored in that acceptor's `AcceptorWithLinks`.
- * `nextStateId` is the id of the same `AcceptorWithLinks` without this message.
+ * The delivery of a message that an acceptor sent. Delivering removes the message from the acceptor's column
+ * (`AcceptorWithLinks`). `nextStateId` is the id of the resulting column.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -225,7 +225,7 @@ function outboundDeliveriesOf(
   });
 }
 
-// Functions that compute each step of a proposer or learner once, and look it up afterwards.
+// The steps of proposers and learners. Each step is computed once and cached.
 
 export type ProposerLearnerStep = StateAfterStep & {
   /** Envelopes that the step sends to acceptors. */

@@ -36,8 +36,8 @@ export type HistoryWithFindings = { readonly history: NodeHistory; readonly find
 export const emptyHistory: NodeHistory = { promised: null, votes: [], proposals: [], decisions: [] };
 
 /**
- * Adds one step to a history. Its writes are handled first, wherever they appear among the effects, since they are
- * durable before any message of the step leaves.
+ * Adds one step to a history. The step's disk writes are added before its other effects, since a node syncs its writes
+ * before it sends any message.
  */
 export function historyAfterStep(
   before: NodeHistory,
@@ -181,8 +181,8 @@ const isSameProposal = (a: Proposal, b: Proposal): boolean =>
 const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter): string =>
   ballot === null ? 'nothing' : ballotText(ballot);
 
-// Properties over the histories of all nodes. A property that a single node can violate is checked on that node's
-// history alone. The checks read only histories, never the state of a proposer, acceptor or learner.
+// Properties that involve several nodes. (`historyAfterStep` checks the properties of a single node.) The checks read
+// only histories, never the state of a proposer, acceptor or learner.
 
 /** A node with its history. Lists of such nodes are in ascending order: proposers, acceptors, learners. */
 export type HistoryOfNode = { readonly node: NodeId; readonly history: NodeHistory };
@@ -257,9 +257,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // At every lower ballot, a quorum must allow the proposed value (see `allowsValue`). Ballots in which some
-      // acceptor voted (`lower`) are checked one by one. For all other lower ballots, it is enough that a quorum has
-      // promised the proposal's ballot, since that quorum can no longer vote in them.
+      // No lower ballot may be able to choose another value. `isSafe` checks each lower ballot that has votes. A lower
+      // ballot without votes is safe once a quorum has promised the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;

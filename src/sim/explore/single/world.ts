@@ -166,7 +166,7 @@ type InternedParts = {
   readonly proposerLearnerLinks: ProposerLearnerLinks;
 };
 
-/** The parts that the receiver does not have yet, ordered by the ids that the sender gave them. */
+/** The definitions of the ids that the receiving thread does not know yet, in the order of the sending thread's ids. */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];
   readonly nodes: readonly SerializableState[];
