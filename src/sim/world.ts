@@ -80,7 +80,7 @@ const loopbackSyncMaxMs = 6;
 /** The longest time that a busy node takes to handle the messages that have arrived. */
 const receiveDelayMaxMs = 8;
 
-/** Returns the delays of a pace. Messages take some time even at full pace, so that they can overtake each other. */
+/** Returns the timing for a speed setting. Even 'full' has small delays, which let messages overtake each other. */
 export const simulatedPace = (name: PaceName): Pace => (name === 'full' ? loopbackPace : paces[name]);
 
 /** Creates the world and starts all processes. The times of the preset's planned faults count from this moment. */
@@ -149,8 +149,8 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
 }
 
 /**
- * Schedules the nodes' reports of their counters. If the trace level omits steps, nodes report their counters
- * regularly, even if nothing else happens.
+ * Makes the running nodes report their counters periodically. A trace that omits steps shows activity only through
+ * these reports.
  */
 function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs: number): void {
   const call = (): void => {

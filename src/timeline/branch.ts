@@ -1,4 +1,6 @@
-/** Lists the main events of a rewound run, with their times, from the point where it left the original run. */
+/**
+ * After a rewind, a simulation can take a new branch. This file lists the main events of that branch and their times.
+ */
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
 import { formatSeconds } from '../views/words.js';
 import type { RecordFeed } from './feed.js';

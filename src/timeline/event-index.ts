@@ -13,7 +13,7 @@ import { keepNewest } from '../paxos/update.js';
 const defaultIndexSpacing = 8_000;
 /** How many recent decrees are remembered, so that we can show why they were decided. */
 const latestDecreesMax = 512;
-/** Maximum length of `#lastingEvents`. The limit keeps memory bounded in a run of several days. */
+/** Maximum number of remembered events that changed the cluster's state. Bounds memory in a run of several days. */
 const clusterStateEventsMax = 10_000;
 
 type DecreeIndexEntry = {
@@ -51,11 +51,14 @@ export class DecreeIndex {
       });
   }
 
-  /** Drops events up to this one. Returns the earlier events that later ones depend on. */
+  /**
+   * Drops the index entries up to `event`. Returns the old events that the caller must keep, since they changed the
+   * cluster's state.
+   */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
     this.#openings = this.#openings.filter((each) => each > event);
-    // The first event is always kept, since it describes the run.
+    // Trims the oldest state changes, but keeps index 0: that event describes the whole run.
     if (this.#lastingEvents.length > clusterStateEventsMax)
       this.#lastingEvents.splice(1, this.#lastingEvents.length - clusterStateEventsMax);
     return this.#lastingEvents.filter((each) => each <= event);
@@ -78,10 +81,11 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the events up to `begin` that a caller still needs if it skips that part of the run:
+   * Returns the older events that a caller needs in order to start reading after `begin`:
    * - every change of the cluster's state
-   * - the latest event of each running process, but only if `begin` is a result of `indexedEventBefore`, since only
-   *   index entries store these events
+   * - the latest event of each running process
+   *
+   * The second group is included only if `begin` comes from `indexedEventBefore`. It is not stored for other events.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

@@ -16,7 +16,7 @@ const messagesMax = 4_000;
 const slotsMax = 4_000;
 const turningPointsMax = 4_000;
 const violationsMax = 200;
-/** Maximum time of a slice. After each slice, keys are handled and the screen is drawn. */
+/** Maximum time spent processing records before the dashboard gets to handle key presses and draw the screen. */
 const foldTimeSliceMs = 8;
 const recordsPerClockCheck = 50;
 /** If more records than this are unprocessed, the session is asked to wait. */
@@ -26,8 +26,8 @@ export type FeedOptions = TimelineOptions & {
   /** Whether records arrive in the order of time. If so, no record has to wait for earlier ones. */
   readonly isTimeOrdered: boolean;
   /**
-   * Whether a pause without new records means that all records have arrived. False for a file, which may be read
-   * slowly.
+   * Whether the reorder buffer is flushed when no record has arrived for a while. False for a file, where a pause may
+   * just be a slow read.
    */
   readonly isCompleteWhenQuiet: boolean;
   /** Number of log lines, messages, turning points and violations that are kept. */
@@ -41,9 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * Records beyond `recordsMax` are dropped from memory, oldest first, but remain in the recording. At that limit, the
-   * checkpoints take about 400 MB. They are far apart, so that taking them does not slow the dashboard down in a flood
-   * of records.
+   * Only the newest `recordsMax` records stay in memory; the recording has all of them. The timeline's checkpoints for
+   * that many records use about 400 MB. Checkpoints are far apart, since creating them often would slow a busy
+   * dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },

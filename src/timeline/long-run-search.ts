@@ -12,11 +12,11 @@ type SearchedTimeline = Pick<
 const slotEventsMax = 25_000;
 
 /**
- * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null. Only parts of the run are
- * searched:
- * - For a slot: the events around that slot.
- * - For other text: the events that changed the cluster's state, starting after `event` and wrapping around. If none
- *   matches, the oldest `eventsMax` events that are still kept.
+ * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null.
+ *
+ * For a slot, it searches only the events around that slot. For other text, it first searches the changes of the
+ * cluster's state, starting after `event` and wrapping around. If that fails, it searches the oldest `eventsMax` events
+ * that are still kept.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

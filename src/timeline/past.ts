@@ -1,6 +1,6 @@
 /**
- * The past of a run, by event and in the order of time: its records, its verdicts, and the state of all views at some
- * events. The records are kept in memory, or read again from their file.
+ * Stores the history of a run: its records, the checker's verdicts, and checkpoints of all views. The records are kept
+ * in memory, or read again from their file.
  */
 import type { StoredRecords } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -27,8 +27,8 @@ export type PastRecords = {
 };
 
 /**
- * Old records are dropped, except those that later events depend on. This constant limits how many of them are kept.
- * The first record of the run is always kept.
+ * When old records are dropped, those that later events depend on are spared. At most this many are spared, plus the
+ * first record of the run.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -165,10 +165,7 @@ type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 export class PastVerdicts {
   /** The verdicts. A verdict is not stored again if only `pending` or `pendingSinceMs` has changed. */
   #changes: VerdictChange[] = [];
-  /**
-   * Three parallel arrays: an event, the number of pending records at this event, and the time of the oldest pending
-   * record.
-   */
+  /** Event numbers. The next two arrays hold each event's `pending` and `pendingSinceMs` at the same index. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];

@@ -47,7 +47,7 @@ export type PastMoment = {
 
 export type EvidenceEvents = {
   readonly proof: readonly number[];
-  /** For each event of `proof`, the sentence about what it shows. */
+  /** `texts[i]` says what the event `proof[i]` shows. */
   readonly texts: readonly string[];
   readonly senders: readonly number[];
   /** The nodes that act in these events, and the nodes named in the violation's evidence. */
@@ -110,10 +110,7 @@ export class Timeline {
   #checkpoints: Checkpoint[];
   #nearCheckpoints: readonly Checkpoint[] = [];
   #milestoneEvents: number[] = [];
-  /**
-   * The checker's verdict at each event. The field `stuck` (why nothing is decided) is not taken from these verdicts:
-   * `momentAt` computes it from the views.
-   */
+  /** The checker's verdict at each event. `momentAt` recomputes the field `stuck` (why nothing is decided). */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
   /** Number of log lines before the newest event, and so the id of that event's first line. */
@@ -177,11 +174,10 @@ export class Timeline {
 
   momentAt(wanted: number): PastMoment {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
-    // The screen highlights what `event` changed. So the replay must include `event`, and starts at an earlier
-    // checkpoint.
+    // Starts from a checkpoint before `event`, so that `event` itself is replayed and its changes can be highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // `#nearCheckpoints` speed up stepping around one event, but each holds thousands of list rows. So they are dropped
-    // as soon as the user moves to an event whose replay starts at a different checkpoint.
+    // The extra checkpoints in `#nearCheckpoints` make it fast to step to a nearby event. Each holds thousands of list
+    // rows, so they are dropped when the user jumps elsewhere.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -221,8 +217,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the last event before the run's time first exceeds `atMs`. Records can arrive out of order, so a later
-   * event may also have a time up to `atMs`. Such an event is ignored.
+   * Finds the first event with a time after `atMs`, and returns the event before it. Records can arrive out of order:
+   * for the times 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
    */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
@@ -372,9 +368,9 @@ export class Timeline {
   /**
    * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
    *
-   * To leave a margin, reading starts `marks` entries of the `DecreeIndex` before the decree began. At most 2 *
-   * `eventsMax` records are read from there, and `isComplete` is false if some had to be left out. The result also
-   * includes any older records on which the returned ones depend.
+   * Reading starts a little before the decree began. `marks` is the size of this margin, in `DecreeIndex` entries. The
+   * limit is twice `eventsMax` records; `isComplete` is false if records were left out. The result also includes the
+   * older records that are needed to interpret the rest.
    */
   recordsOfDecree(
     decree: Decree | null,

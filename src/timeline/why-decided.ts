@@ -22,8 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far to look back before a decree began, in entries of the `DecreeIndex`: 1 on the first try, 12 on the second.
- * The second try is needed if records are missing, for example because a value waited long to be proposed.
+ * A decree's records are read with a margin before its start. If the small margin misses some, such as a much earlier
+ * client request, the large margin is tried. The unit is the distance between two `DecreeIndex` entries.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -22,11 +22,12 @@ import type { DecisionReasons } from '../timeline/why-decided.js';
 export type ViewedEvent = {
   readonly event: number;
   readonly atMs: number;
-  /** The node that the event is about. `text` describes the event in a few words. */
+  /** The node that the event is about. */
   readonly nodeLabel: string;
+  /** The event in a few words. */
   readonly text: string;
   readonly hasNoLogLine: boolean;
-  /** Whether this event lies in the past: newer events exist or may still come. */
+  /** True if the user has gone back in time. False if a stopped simulation shows its newest event as the present. */
   readonly isPast: boolean;
 };
 
@@ -121,7 +122,7 @@ export const nodesOf = (facts: RunFacts): readonly NodeView[] => [...facts.clust
 export const nodeOf = (facts: RunFacts, id: NodeId | null): NodeView | null =>
   id === null ? null : (facts.cluster.nodes.get(id) ?? null);
 
-/** Number of processes that would end with this dashboard. */
+/** Number of node processes that will be stopped if the user quits this dashboard. */
 export function ownedProcessCount(facts: RunFacts): number {
   return facts.ownsProcesses ? nodesOf(facts).filter((node) => isAlive(node) && node.pid !== null).length : 0;
 }

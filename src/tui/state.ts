@@ -26,7 +26,7 @@ export type InputPurpose =
   | 'command'
   | 'fault'
   | 'home-filter'
-  /** The name of the file for the moves of the playground. */
+  /** Asks for the name of the file in which to save the playground's moves. */
   | 'scenario-file';
 
 /**
@@ -56,11 +56,9 @@ export type Page = {
    * whole width, so that the text can be copied in one piece.
    */
   readonly rows: readonly { readonly name: string | null; readonly text: string }[];
-  /**
-   * Preformatted lines that are shown instead of `rows`. `offset` is the number of lines that have scrolled off the
-   * top.
-   */
+  /** Preformatted lines that are shown instead of `rows`. */
   readonly lines?: readonly string[];
+  /** Number of `lines` that have scrolled off the top. */
   readonly offset?: number;
 };
 
@@ -95,7 +93,7 @@ type Overlay =
       readonly type: 'certificate';
       readonly decree: Decree | null;
       readonly offset: number;
-      /** Whether the explanation also uses events after the one shown. This is set when it explains a violation. */
+      /** Whether to use the whole run, even if the user is viewing a past event. True when explaining a violation. */
       readonly isOfWholeRun?: boolean;
     };
 
@@ -109,7 +107,7 @@ export type ListSettings = {
 
 export type EventLogSettings = ListSettings & {
   readonly level: SentenceLevel;
-  /** Whether lines and messages are hidden if they are not about the selected node. */
+  /** Whether to show only the lines and messages about the selected node. */
   readonly onlySelectedNode: boolean;
   readonly showTimes: boolean;
 };
@@ -190,8 +188,8 @@ export type Guide = {
    */
   readonly isLecture: boolean;
   /**
-   * The last event of the cluster's setup. Up to this event, the diagram shows only turning points, such as a new
-   * leader.
+   * The event at which setup ends and the guide begins. Up to and including this event, the diagram shows only turning
+   * points, such as a new leader.
    */
   readonly firstEvent?: number;
   /** The targets that the keys ] and [ open. If absent, these keys follow the order of the home screen. */
@@ -445,7 +443,7 @@ export type ParsedCommand =
   | {
       readonly ok: true;
       readonly commands: readonly ScreenCommand[];
-      /** New settings of the focused pane. The level applies to all panes. */
+      /** New settings for the focused pane. `level`, the log level, is an exception: all panes share it. */
       readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
       /** The effect of the equivalent key, if a key does the same as this command. */
       readonly effect?: KeyEffect;
@@ -458,7 +456,7 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
-/** Returns the list that keys act on. While the diagram is open, this is the event log, whose settings it shares. */
+/** Returns the list that keys act on. The diagram counts as the event log, since the two share their settings. */
 export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
   focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
 
@@ -503,7 +501,7 @@ export const askQuestion = (
   interruptMeansYes = false,
 ): State => ({ ...state, overlay: { type: 'question', text, onYes, interruptMeansYes } });
 
-/** The open list, even if an input line is open above it. */
+/** Returns the list page that is open, even if an input line covers it. */
 export function currentListPage({ overlay }: State): ListPage | null {
   if (overlay?.type === 'input') return overlay.pageBehind;
   return overlay?.type === 'faults' || overlay?.type === 'held' ? overlay : null;
@@ -511,7 +509,7 @@ export function currentListPage({ overlay }: State): ListPage | null {
 
 /**
  * Opens an input line on top of the open list. The line is prefilled with `proposed`, so the user can just press Enter.
- * The filter of the home screen is prefilled with the current filter instead, and applies while the user types.
+ * For 'home-filter', the line starts with the current filter text instead, and each edit takes effect at once.
  */
 export function openInput(
   state: State,

@@ -278,7 +278,7 @@ const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHoste
   course: foldStudentProgramStep,
 };
 
-/** State that only some protocols have, and the fields that these protocols add to a new row of the node table. */
+/** The protocol-specific state. `addProtocolState` adds the protocol's fields to a new row of the node table. */
 type ProtocolFolds = Pick<ClusterFold, 'logView' | 'learnedValues'> & {
   addProtocolState(node: MutableNode): MutableNode;
 };

@@ -116,7 +116,7 @@ export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
   if (learnedValues === null) return 'this cluster is not an atomic broadcast';
   const nodes = [...view.nodes.values()];
-  // A client without planned values submits only the values that a user types.
+  // We do not wait for a client without planned values, since it submits only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

@@ -43,7 +43,7 @@ export function hostedMessageParts(body: string): HostedMessageParts {
   const name = typeFieldNames.find((each) => typeof fields[each] === 'string');
   const others = Object.entries(fields).filter(([each]) => each !== name);
   const type = name === undefined ? '' : String(fields[name]).slice(0, typeLengthMax);
-  // If a field has the same name as the message type, its name is left out, as for {"type": "echo", "echo": "hi"}.
+  // A field named after the message type shows only its value: {"type": "echo", "echo": "hi"} becomes echo "hi".
   const rest = others.map(([each, content]) =>
     each === type ? stringifyExactJson(content) : `${each} ${stringifyExactJson(content)}`,
   );

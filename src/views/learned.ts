@@ -196,8 +196,7 @@ export class LearnedValuesFold implements LearnedValuesView {
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
       if (line < 0) continue; // The line was printed before the trace began, and repeated after a restart.
-      // Some earlier lines of this learner are missing in the trace. So its position in the common output is unknown,
-      // and the line is ignored.
+      // Stops if the trace lacks earlier lines of this learner. Lines after a gap have no known position.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

@@ -42,8 +42,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // The message is at index `start + key.part` or earlier, so the search goes backwards from that index. It is
-    // earlier if the node also sent messages to itself: these get a part number, but are not in the list.
+    // Searches backwards from `start + key.part`. The real index may be lower, because a node's messages to itself use
+    // up part numbers but are not in the list.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;
@@ -89,8 +89,8 @@ export type HeldMessageCopy = {
 };
 
 /**
- * Maximum number of tracked message copies that a fault rule holds back. No cluster holds that many. The limit matters
- * only if many messages were released and the trace does not show it.
+ * Maximum number of held message copies that are tracked. A real cluster holds far fewer. But if the trace fails to
+ * record releases, stale entries would pile up without this limit.
  */
 const heldCopiesMax = 20_000;
 

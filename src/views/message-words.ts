@@ -222,7 +222,7 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
   }
 }
 
-/** Returns the result of an operation, such as "ok". Several results have sequence numbers: "3: ok, 4: 17". */
+/** Returns an operation's result, such as "ok". If there are several, each has its sequence number: "3: ok, 4: 17". */
 function clientReplyWords(text: string): string {
   const answers = answersOf(text);
   if (answers === null) return 'invalid answers';

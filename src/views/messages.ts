@@ -256,8 +256,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. The first copy that arrives or is lost settles the message's state. After
-  // that, the state can change only to 'duplicated'. A delivery never replaces the state 'duplicated'.
+  // The network may duplicate a message. The first copy that arrives or is lost settles the state, and other copies are
+  // ignored. The state 'duplicated' is special: it can be set even after that, and 'delivered' never overwrites it.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;
@@ -274,7 +274,7 @@ function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {
   return { state: 'refused', atMs: record.atMs, isFinal: true, stateDetail: record.reason };
 }
 
-/** Returns the ballot to which an acceptor replies. The result is null for other messages. */
+/** Returns the ballot that a promise, rejected or accepted message answers; null for other message types. */
 function answeredBallot(message: Message): Ballot | null {
   if (message.type === 'promise' || message.type === 'rejected') return message.ballot;
   return message.type === 'accepted' ? message.proposal.ballot : null;

@@ -186,8 +186,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // A member shows its slot numbers. Its role would add nothing: the leader has its own mark, and the rest are just
-  // "member".
+  // A member shows its last applied slot, if it has one. That says more than "member", and the leader has its own mark.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
@@ -217,7 +216,7 @@ function broadcastCellText(node: NodeView, facts: ShownRun): string {
   return `${ballotText(node.promisedBallot, facts)}${slots}`;
 }
 
-/** Returns the number of answers and requests, such as "310 of 312". */
+/** Returns how many of the requests were answered, such as "310 of 312". */
 function answeredCountText({ hostedNode, client }: NodeView): string {
   if (client !== null)
     return client.invokedOperations === 0

@@ -51,7 +51,7 @@ export type NodeView = {
   /** Number of messages to the node that were lost, including datagrams that it refused. */
   readonly lostMessages: number;
   readonly refusedDatagrams: number;
-  /** The loss ratio of the fault rules that affect only this node, from 0 to 1. */
+  /** The loss ratio (0 to 1) set for this node, without network-wide loss. It is the higher of inbound and outbound. */
   readonly lossRatio: number;
   /** Says how the process ended; null while it runs. */
   readonly exitReason: string | null;
@@ -145,11 +145,9 @@ export type ReplicaView = {
   readonly lastDecidedSlot: Slot | null;
   readonly lastAcceptedSlot: Slot | null;
   readonly lastAppliedSlot: Slot | null;
-  /**
-   * Only for an acceptor of an atomic broadcast: it has all decisions below `decidedBelow`, and has accepted nothing at
-   * or above `endSlot`.
-   */
+  /** The acceptor has all decisions below this slot. Set only for acceptors of an atomic broadcast. */
   readonly decidedBelow: Slot | null;
+  /** The acceptor has accepted nothing at or above this slot. Also set only in an atomic broadcast. */
   readonly endSlot: Slot | null;
   /** The number of the latest configuration that the replica knows. */
   readonly configurationNumber: number | null;
@@ -230,8 +228,8 @@ export function pendingConfigurations(log: LogClusterView): readonly MemberConfi
 export type MembershipStatus = 'member' | 'joiner' | 'removed';
 
 /**
- * Returns whether the node is a member. A former member counts as removed. A node that lost its disk counts as a
- * joining node, even if it was a member with its old disk.
+ * Classifies a node as a current member, a former member ('removed') or a joining node. A member that lost its disk
+ * counts as a joining node.
  */
 export function membershipStatusOf(node: NodeId, disk: string | null, log: LogClusterView): MembershipStatus {
   const holds = ({ members }: MemberConfiguration): boolean =>

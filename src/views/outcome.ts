@@ -137,8 +137,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
   return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
 }
 
-// Split-brain danger in an atomic broadcast: acceptors without the configuration must never make up a quorum, or they
-// could start a second, independent broadcast and decide other values. Losing its disk puts an acceptor in this state.
+// Split-brain danger in an atomic broadcast: an acceptor that loses its disk also loses the configuration. If such
+// acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
  * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
@@ -149,7 +149,10 @@ export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   return unconfigured === null ? null : Math.max(0, phase1QuorumSize(cluster) - 1 - unconfigured.size);
 }
 
-/** Whether restarting this acceptor with an empty disk would risk a split brain, as described above. */
+/**
+ * Whether wiping this acceptor's disk would leave a quorum of acceptors without the configuration. That quorum could
+ * start a second, independent broadcast.
+ */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
   return unconfigured !== null && unconfigured.add(node).size >= phase1QuorumSize(cluster);

@@ -1,10 +1,12 @@
 /**
- * Plain wording for two kinds of text that the protocol code must never change. Results of the state machine must be
- * the same on all replicas. Reasons for ignoring a message must match the recording during a replay. A text that is not
- * listed here is shown as it is.
+ * Rewords texts for display. The protocol code itself must never change two kinds of text:
+ * - results of the state machine, since they must be the same on all replicas
+ * - reasons for ignoring a message, since a replay compares them with the recording
+ *
+ * A text that is not listed here is shown as it is.
  */
 
-/** A pattern for the whole text, and its replacement. Rewording a replacement again must leave it unchanged. */
+/** A pattern for the whole text, and its replacement. Rewording twice must give the same text as rewording once. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -12,7 +14,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
   return rewording === undefined ? text : text.replace(...rewording);
 }
 
-// Results of operations.
+// Results of operations, starting with the errors of the `members` command.
 
 const membershipProblems: readonly Rewording[] = [
   [

@@ -43,8 +43,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of configurations that are kept. A few are enough, since a new configuration takes effect soon: a change in
- * slot s applies from slot s + `window` on.
+ * Number of configurations that are kept. It must cover the current one and the pending ones. Few are pending at a
+ * time, since a change takes effect `window` slots later.
  */
 const configurationsMax = 16;
 

@@ -34,7 +34,7 @@ export type TrafficView = {
   currentTraffic(atMs: number): CurrentTraffic;
   /** Returns the message count and response times if the nodes are users' own programs; else null. */
   cost(): RunCost | null;
-  /** Whether any fault has occurred so far. This is tracked only for hosted programs, and is true in all other runs. */
+  /** False if a run of hosted programs has had no fault so far. Other runs do not track faults, and report true. */
   readonly hadFaults: boolean;
 };
 

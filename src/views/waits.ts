@@ -48,8 +48,8 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
 
 /**
- * Whether the timer is a periodic resend. A tick resends only messages that were sent before the previous tick. So a
- * new message may wait two ticks for its first resend.
+ * Whether the timer fires periodically to resend messages. Each tick skips the messages sent since the previous tick,
+ * so a new message may wait up to two periods for its first resend.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
@@ -120,7 +120,7 @@ function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout):
 /** Minimum length of a wait that is shown. A shorter wait is over before a user has read the text. */
 const shownWaitMinMs = 500;
 
-/** A wait that is shown. `leftMs` is the longest time until the timer fires, at the current pace. */
+/** A wait that is shown. A timer fires at a random time within a range; `leftMs` counts down to the range's end. */
 export type CurrentWait = Wait & { readonly leftMs: number };
 
 /** The state of the run at one moment. */
@@ -152,8 +152,8 @@ export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
 /**
- * Returns a text such as "retries in 6 s", shortened to "retry 6s" or "wait 12s" if it does not fit. The short form of
- * "asks in 6 s" is "in 6 s", because the client's table row already shows "asks" and the value right after it.
+ * Returns a text such as "retries in 6 s". If that does not fit, returns a short form: "retry 6s" or "wait 12s".
+ * "asks in 6 s" becomes "in 6 s", since the client's table row already has the word "asks".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];

@@ -56,7 +56,7 @@ export function searchByWords<Item extends object>(
   return { items: found, fits: best.share >= fittingShareMin };
 }
 
-/** Minimum share of the query that an item must match. Less means that only words such as "what" match. */
+/** Minimum share of the query that an item must match. It excludes items that match only filler words like "what". */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
 const scoreShareMin = 0.3;

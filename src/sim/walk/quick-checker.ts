@@ -65,8 +65,8 @@ export class QuickChecker {
   slots = 0;
   readonly #ballotText: BallotFormatter;
 
-  /** With `isBroadcast`, the quorum size stays the same when the members change. */
   constructor(
+    /** In a broadcast, votes are still counted after a membership change, since the quorum size stays the same. */
     private readonly isBroadcast: boolean,
     /** Disks of an earlier run. Steps of the processes with these disks are not checked. */
     private readonly disksOfEarlierRun: ReadonlySet<string> = new Set(),

@@ -55,7 +55,7 @@ export class RandomWalk {
   readonly #clients: ReadonlySet<NodeId>;
   /** Message types that are lost until the connectivity changes. */
   #lostTypes: readonly MessageType[] = [];
-  /** A message that cannot get through is normally lost. With a value of n, 1 in n is kept for later delivery. */
+  /** A message that cannot get through is normally lost. One in this many is kept and delivered later. */
   readonly #delayedOneIn: number;
 
   readonly #continuesAfterFinding: boolean;

@@ -124,13 +124,12 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Nodes that are started by hand do not know each other's disks. So datagrams carry no receiver's disk id, and a
-  // message meant for a node's first incarnation can reach a later one. To test this, the walk keeps copies of the
-  // first messages, and delivers them late.
+  // Nodes that are started by hand do not know each other's disk ids. So a node with a new disk cannot tell that a
+  // message was meant for its old disk. To test this, the walk delivers copies of the first messages late.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
-  // A node that runs as two processes starts its second one only after the log exists. If both bootstrapped at the same
-  // time, each might create a log.
+  // Some nodes run as two processes. The second process starts only now, after the log exists. If the two processes
+  // bootstrapped together, each might create a log.
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
@@ -179,8 +178,8 @@ const randomizeLogSettings = (random: Random, log: LogSettings): LogSettings => 
 });
 
 /**
- * Chooses a random snapshot interval at each start of a replica, since each replica has its own interval and may change
- * it.
+ * Gives a replica a random snapshot interval whenever it starts. In a real cluster, too, the interval can differ
+ * between replicas and change at a restart.
  */
 const withRandomSnapshotInterval =
   (createMachine: WalkRunOptions['createMachine'], random: Random): WalkRunOptions['createMachine'] =>
@@ -322,11 +321,11 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Runs until all nodes are quiescent, and then returns null. If time runs out first, returns a text that says what is
- * unfinished, such as a busy node and its pending work.
- * - `ask` is called at the start, and sends one more client request.
- * - The nodes in `gone` stay down. Some other nodes restart from their disks.
- * - `lacks` is an extra check. It describes what is still missing, or returns null if nothing is.
+ * Runs until all nodes are quiescent. Returns null on success. On a timeout, returns a description of the unfinished
+ * work.
+ * - `ask`: sends one more client request at the start.
+ * - `gone`: the nodes that stay down. If there are any, a random subset of the other nodes is restarted.
+ * - `lacks`: an extra condition. The run continues as long as `lacks` reports something missing.
  */
 function runUntilQuiescent(
   walk: RandomWalk,

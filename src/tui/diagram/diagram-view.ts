@@ -44,10 +44,10 @@ const skippedPaintsMax = 6;
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/** The diagram skips events in a flood. It adds them after this many consecutive paints without a flood. */
+/** When events arrive too fast, the diagram skips some. It fills the gaps after keeping up for this many frames. */
 const calmPaintsBeforeCatchUp = 12;
 
-/** Whether the last paint can be shown again. Each new second and each action of the user requires a new paint. */
+/** Whether the previous frame can be reused. It cannot if the clock has moved on a second or the user has acted. */
 const isScreenUnchanged = (one: State, other: State | null): boolean =>
   one.nowMs === other?.nowMs &&
   one.diagram === other.diagram &&
@@ -157,9 +157,7 @@ export class DiagramView {
     }
   }
 
-  /**
-   * Whether the clock (`nowMs`) has just ticked, and no event log line or message has arrived since the tick before.
-   */
+  /** Whether the last second brought no event log line and no message. Between clock ticks, this returns false. */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
     const { log, messages } = this.#sources;
@@ -271,7 +269,7 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // If a row has no lines in the event log, its messages describe it. So keep even those sent to uninvolved nodes.
+  // Messages to nodes outside the evidence are hidden, unless the row has no event log line to show instead.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
@@ -284,8 +282,8 @@ export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidenc
 }
 
 /**
- * Returns the lines that end the diagram of a run in progress. They say which nodes are waiting, and for how long. The
- * list is empty if no node is waiting.
+ * Returns the bottom lines of a live diagram, which say which nodes are waiting and for how long. Returns no lines if
+ * no node is waiting.
  */
 export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: RunFacts): readonly DiagramLine[] {
   const waits = [...waitingNodes(facts)];

@@ -417,7 +417,7 @@ const headingLine = (text: string): ListLine => ({
   isChosen: false,
 });
 
-/** Width of the pointer and of the space before each item. */
+/** Width of the column to the left of the items, where the pointer appears. */
 const pointerWidth = 2;
 
 /**

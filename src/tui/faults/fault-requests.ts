@@ -81,8 +81,8 @@ export function pendingFaultsAfter(
 }
 
 /**
- * Whether the trace already shows the faults that this dashboard requested last. From then on, any change of the faults
- * must come from another user.
+ * Whether the trace shows this dashboard's latest fault request. If so, the request can be forgotten: any later change
+ * of the faults comes from another user.
  */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);
@@ -211,9 +211,8 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * Returns the fault's node and loss ratio if the keys `l` and `L` can change the fault; else null. These keys handle
- * only a loss that affects all message types. The loss must apply to the links of one node, or to all links (then
- * `node` is null).
+ * Returns the fault as a setting of the keys `l` and `L`, or null if these keys cannot change it. They handle only the
+ * loss of all message types, either on the links of one `node` or on all links (`node: null`).
  */
 function lossSettingOf({
   effect,

@@ -51,9 +51,9 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit. If room is short, the last hints are dropped, but never the one for help. Beginners
- * often use the playground and the step-by-step guides, so these screens keep three more hints: home screen, next
- * question, and a violation's evidence.
+ * Selects the key hints that fit. If room is short, the last hints are dropped, but never the one for help. The
+ * playground and the step-by-step guides are for beginners, so they also never drop the hints "home", "evidence" and
+ * `]` (next question).
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

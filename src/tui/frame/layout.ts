@@ -21,7 +21,7 @@ export type Layout = {
   readonly headerRows: number;
   readonly nodeTable: {
     readonly shape: NodeTableShape;
-    /** Number of rows without the title; 0 also hides the title. */
+    /** Height of the table, not counting its title. At 0, the title is hidden too. */
     readonly rows: number;
     /** Number of cells that share the width of one row. */
     readonly cellsPerRow: number;

@@ -30,8 +30,8 @@ export function Line({ text, ...look }: Look & { readonly text: string }) {
 }
 
 /**
- * Text over several rows. This component wraps the text before Ink draws it, since the number of rows must be known
- * earlier. Also, Ink would begin a row with a space if a word ends at the border.
+ * Text over several rows. We wrap the text ourselves, since the layout needs the number of rows before Ink draws. Ink's
+ * own wrapping would also start some rows with a space.
  */
 export function Paragraph({ text, columns, rowsMax, ...look }: Look & ParagraphSize & { readonly text: string }) {
   return <Text {...look}>{paragraphRows(text, { columns, rowsMax }).join('\n')}</Text>;

@@ -168,7 +168,7 @@ export type HomeTarget =
   /** A deliberately broken version of Paxos, by its name. */
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
-  /** A tour task or a challenge, by its name. `film` is the student's value in the first task, a film title. */
+  /** A tour task or a challenge, by its name. `film` is the film title that the student proposed in the first task. */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
    * An entry of the "Questions" section, by its number. Each answer relies on some rules of Paxos. `withoutRule` says

@@ -38,7 +38,7 @@ import { type SentenceLevel, sentenceLevels } from '../../views/sentences/senten
 import { stepNames } from '../tour/tour.js';
 import type { HomeTarget } from '../home/menu.js';
 
-// Commands that save a part of the run: its recording, a picture of the screen, or the user's actions.
+// Commands that write a file: the run's recording, a picture of the screen, or the user's actions.
 
 const exportFormats = ['text', 'svg', 'mermaid', 'shiviz', 'html'] as const;
 

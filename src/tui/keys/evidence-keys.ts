@@ -83,8 +83,8 @@ function showNextViolation(state: State, { verdict }: RunFacts): Transition {
 }
 
 /**
- * Checks whether there is a decision to explain: either the selected node or slot has one, or the screen shows a
- * violation in a single slot or decree.
+ * Checks whether there is a decision to explain. If the screen shows a violation, that violation must be about a single
+ * slot or decree. Otherwise, the selection (a node, slot or diagram row) must have a decision.
  */
 const mayExplainDecision: Permission = (state, facts) => {
   const { unavailableReasons, openDecree } = protocolScreenOf(facts);
@@ -105,7 +105,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // A decision can also be explained if another node knows it, or if a quorum has accepted the value.
+  // The selected node need not know the decision. It is enough that another node does, or that a quorum has accepted.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;
@@ -168,8 +168,8 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 }
 
 /**
- * Returns the reason why a slot cannot be explained, or null if it can. An old slot that the slot list has dropped
- * always gets null, since the timeline may still have the events that explain it.
+ * Returns the reason why a slot cannot be explained, or null if it can. A slot that is too old for the slot list is not
+ * refused, since the timeline may still have its events.
  */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {

@@ -273,8 +273,7 @@ function parseFaultInput(text: string, state: State, facts: RunFacts): ParsedCom
   return parseFaultCommand(text, state, facts, replaced) ?? parseCommand(text, state, facts);
 }
 
-// Completion with Tab: the last word is extended as far as all candidates agree. On the home screen Tab also completes
-// a search.
+// Completion with Tab: the last word is extended as far as all candidates agree.
 
 function completeInput(state: State, facts: RunFacts): Transition {
   const { overlay } = state;

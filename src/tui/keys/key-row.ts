@@ -55,7 +55,7 @@ export type KeyRow = {
   readonly comesFirstAfterDecision?: boolean;
 };
 
-/** Keys that share a heading in help and manual, and the scopes in which they work. */
+/** A group of keys with one heading in the help page and in the manual. `scopes` says where these keys work. */
 export type KeySection = {
   readonly heading: string;
   readonly scopes: readonly KeyScope[];

@@ -304,7 +304,7 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
       const index = indexAfterMove(overlay.index, facts.verdict.violations.length, by, direction);
       return transitionTo({ ...state, overlay: { type: 'violation', index } });
     }
-    // This page shows the line at the cursor. So a key that moves the cursor also changes the page.
+    // The 'line' overlay shows the pane's selected line in full. Moving the pane's cursor makes it show another line.
     if (overlay?.type === 'line') {
       const { type, pane } = overlay;
       return scrollPane({ ...state, overlay: { type, pane } }, pane, { by, direction });

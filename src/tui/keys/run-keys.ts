@@ -236,8 +236,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * The footer hint for the `]` key while a demo from the "Questions" section is open. `]` first steps through variants
- * of the demo that each omit one rule of Paxos, and then opens the next question.
+ * The footer hint for the `]` key in a demo from the "Questions" section. The key opens the next variant of the demo,
+ * in which one rule of Paxos is missing. After the last variant, it opens the next question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -287,11 +287,11 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the home screen item that `]` or `[` opens: the next or previous one of the same kind (such as a preset) in
- * the same section.
+ * Returns the home screen item after or before `running`, for the keys `]` and `[`. The result has the same kind (such
+ * as a preset) and is in the same section.
  *
- * The open item may appear in several sections. We prefer the section from which the user opened it, and otherwise take
- * the last one. A tour step, for example, can appear in several sections, but only the last has the whole tour.
+ * If `running` is listed in several sections, we use the section from which the user opened it. Failing that, we use
+ * the last of these sections: for a tour step, only that section has the whole tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

@@ -164,7 +164,7 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // The newest event of a simulation counts as the present. While the clock is stopped, no newer event can come.
+  // Going to an event stops a simulation's clock. So its newest event stays the newest, and counts as the present.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }

@@ -204,8 +204,8 @@ export const stepScopes = ({ evidence, guide }: State): readonly KeyScope[] =>
   evidence !== null ? ['evidence'] : guide !== null ? ['guide'] : [];
 
 /**
- * Returns the help lines that contain every word of the query, each below its heading. Key bindings with a scope in
- * `first` are listed first.
+ * Returns the help lines that contain every word of the query. The lines are grouped under their headings. Key bindings
+ * with a scope in `first` are listed first.
  */
 export function helpLines(
   query: string,
@@ -226,7 +226,7 @@ export function helpLines(
   });
 }
 
-/** For each screen, the key scopes (places where a key works) that its help covers, including the views it can open. */
+/** The groups of keys that each screen's help lists. They include the keys of views that open from that screen. */
 const keyScopesByScreen = {
   home: ['home', 'everywhere', 'help', 'input', 'question'],
   play: ['play', 'in-flight', 'friends', 'everywhere', 'pages', 'help', 'input', 'question'],

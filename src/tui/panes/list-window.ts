@@ -36,8 +36,8 @@ export type WindowPage<Item> = {
 };
 
 /**
- * Maximum number of items in a window that has stopped following the list. Such a window still grows, since newer items
- * are added whenever the user scrolls to its end.
+ * Maximum number of items in a paused window. Without a limit, it would grow each time the user scrolls to its end and
+ * newer items are added.
  */
 const pausedItemsMax = 50_000;
 
@@ -93,8 +93,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds the matches that the list dropped after the previous search began. A new search of the whole run
-    // finds them again, so `#aged` can be cleared.
+    // Clears `#aged` if the filter changed, the search ended, or a new search began (`older` is then empty). A new
+    // search finds these items again.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {

@@ -176,8 +176,8 @@ export class ScreenCanvas {
 }
 
 /**
- * Reserves a place for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames, when the
- * layout around the rows cannot change. So `paint` must return the same number of rows until the next frame.
+ * Reserves space for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames. Only a new
+ * frame can change the layout, so these calls must return the same number of rows.
  */
 export function PaintedRows({ canvas, paint }: { readonly canvas: ScreenCanvas; readonly paint: PaintRows }) {
   canvas.setPainter(paint);

@@ -26,11 +26,10 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false if the pane contains no further match.
+ * Scrolls a pane or searches in it. Returns false if a search fails; the caller then searches the whole run.
  *
- * While the user views a past event, a search in the message pane always returns false, so that the caller searches the
- * whole run. The pane shows each message's state at that event, so a search for "lost" would miss messages that are
- * lost later.
+ * At a past event, a search in the message pane always fails on purpose. The reason is that the pane knows only each
+ * message's state at that event: a search for "lost" would miss messages that are lost later.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -190,8 +189,8 @@ function lineSearchStart(
 }
 
 /**
- * Plans a search through the messages in the order in which they were sent. The search matches the final fate of each
- * message, even if the screen shows an earlier event.
+ * Plans a search through the messages in the order in which they were sent. The search uses each message's final state:
+ * "lost" also finds a message that is still in flight at the event on the screen.
  */
 function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
   const { state, facts, panes } = store;

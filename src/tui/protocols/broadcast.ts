@@ -110,7 +110,7 @@ function leaderOrRole({ isLeader, roles }: NodeView): string {
   return isLeader ? 'leader' : (roles[0] ?? '');
 }
 
-/** The state of a running node, if it is more specific than "up". */
+/** Returns the process state, such as "up" or "crashed". A running node may show "scouting" or "catching up". */
 function stateText(node: NodeView, facts: RunFacts): string {
   const { processState, replica, roles } = node;
   if (processState !== 'up' || replica === null) return processState;
@@ -129,7 +129,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   };
 }
 
-/** The multicast group in which a node receives messages. The text is empty in a simulation, which has no addresses. */
+/** Names the multicast group in which a node receives messages, with its address. A simulation has no addresses. */
 function multicastGroupText({ roles }: NodeView, { cluster }: RunFacts): string {
   const groups = cluster.preset?.configuration.multicast?.groups;
   const [role] = roles;
@@ -311,7 +311,7 @@ const learnerOutputUnknownText = "the learners' output is not recorded; start th
 const nameColumnWidth = 15;
 const stateColumnWidth = 8;
 
-/** Returns exactly `rows` rows. If there is only one, it shows all checks without a title. */
+/** Returns exactly `rows` rows. If the full list does not fit, all checks share one row, without a title. */
 export function courseCheckRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] {
   if (rows === 0) return [];
   const checks = learnerOutputChecks(facts.cluster);

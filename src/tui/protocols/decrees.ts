@@ -92,12 +92,12 @@ function acceptedProposalLook({ acceptedProposal }: NodeView) {
   return acceptedProposal === null ? looks.dim : looks.plain;
 }
 
-/** The roles of the node. A question mark follows until the node knows its roles. */
+/** The node's roles, such as "acceptor". The text ends in "?" while the node itself has not learned its roles. */
 function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
 }
 
-/** Text of the state column. During the first ring election, it may show the token that the node has sent instead. */
+/** Returns the process state, such as "up". During the first ring election, it may return "sent token 3" instead. */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;
   const isElecting = processState === 'up' && facts.cluster.leader === null && !hasAssignedRole;

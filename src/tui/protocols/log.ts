@@ -145,8 +145,9 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * The state of the replica while its process is up, else the state of the process. The table shows the election
- * countdown only in place of the word "up". So a lagging replica without a leader counts as "up", not as "catching up".
+ * Returns the replica's state if its process is up, else the process state. A lagging replica with an election
+ * countdown gets "up" rather than "catching up". This keeps the countdown visible, since the table shows it only in
+ * place of "up".
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;

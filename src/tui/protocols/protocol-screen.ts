@@ -30,7 +30,7 @@ export type ProtocolScreen = {
 
   /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
   outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[];
-  /** Number of rows that the statistics can fill. They appear between the node table and the panes. */
+  /** Preferred height of the statistics, which appear between the node table and the panes. */
   readonly statisticsRowsWanted: number;
   statisticsRows(facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[];
   /** Widths of two columns in the list of messages: for the label of a node, and for a ballot. */
@@ -43,13 +43,12 @@ export type ProtocolScreen = {
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
-  /** Additional commands after `:`, and the words that may follow them. */
+  /** The protocol's own commands for the `:` command line. */
   extraCommandVerbs(facts: RunFacts): readonly string[];
+  /** The words that Tab offers after `words`. */
   nextWordCompletions(words: readonly string[], facts: RunFacts): readonly string[];
 
-  /**
-   * Reasons why the protocol has no slots, decrees or other features. Null means that the protocol has this feature.
-   */
+  /** For each feature, the reason why this protocol lacks it; null if the protocol has the feature. */
   readonly unavailableReasons: {
     readonly whyNoSlots: string | null;
     readonly whyNoLoad: string | null;
@@ -61,7 +60,7 @@ export type ProtocolScreen = {
 
   /** Example faults that involve this node and its neighbours. The faults panel offers them. */
   faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample;
-  /** Titles of the columns in the slot view: for the commands, and for the nodes that accept or execute a slot. */
+  /** The protocol's part of the slot view: column titles, and which nodes accept or execute slots. */
   readonly slotPane: {
     readonly commandTitle: string;
     readonly commandNouns: readonly [one: string, several: string];

@@ -14,8 +14,8 @@ import type { MessageState } from '../../views/messages.js';
 
 export type Look = Pick<TextProps, 'color' | 'backgroundColor' | 'bold' | 'dimColor' | 'inverse'>;
 
-/** Bold, dim and inverse also work without colours, so that the selection stays visible. */
 const hasColours = chalk.level > 0;
+// Without colours, chalk would also drop bold, dim and inverse. We turn them back on to keep the selection visible.
 if (!hasColours && process.stdout.isTTY) chalk.level = 1;
 
 const colouredLook = (look: Look, withoutColours: Look = {}): Look => (hasColours ? look : withoutColours);

@@ -33,8 +33,8 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state at the past event being viewed; null while the screen shows the present. If the timeline does not have
-   * `requestedEvent`, its nearest event is used instead.
+   * The state at the past event being viewed; null while the screen shows the present. If `requestedEvent` is outside
+   * the timeline's range, this is the state at the nearest event in that range.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -48,7 +48,7 @@ export class PastView {
     this.panes = this.#live;
   }
 
-  /** Returns the data for the screen. `isStill` is set at the newest event of a simulation whose clock is stopped. */
+  /** Returns the data for the screen. `isStill` is true if a simulation is stopped at its newest event. */
   shownState(state: State, isStill: boolean): ShownState {
     const { cluster, judge, timeline, slots, traffic } = this.#feed;
     const decisionReasons = this.#whyFor(state);

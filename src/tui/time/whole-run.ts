@@ -4,7 +4,7 @@
  */
 import type { Timeline } from '../../timeline/timeline.js';
 
-/** Recomputes the lines or messages between two events, in order. */
+/** Rebuilds the event log lines or the messages between two events. Yields them in batches, oldest first. */
 export type ReadItems<Item> = (begin: number, end: number) => Iterable<readonly Item[]>;
 
 /** The timeline to search, and the functions that cancel the search and report its progress. */
@@ -48,10 +48,7 @@ export async function findFirstAfter<Item>(
   return found;
 }
 
-/**
- * Yields all matches up to an event. It reads the run backwards from checkpoint to checkpoint, and yields the matches
- * of each part.
- */
+/** Searches backwards from `event`, one checkpoint interval at a time. Yields the matches of each interval. */
 async function* searchBackwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -141,8 +138,8 @@ type OlderItemsSearch = {
   readonly filterKey: string;
   readonly beforeId: number;
   /**
-   * Id of the newest item when the search began. The search finds all items up to this one, even if the pane drops them
-   * later.
+   * Id of the newest item that the pane has seen. If the list drops a newer item before the pane sees it, the search
+   * must start again.
    */
   newestSeenId: number;
 };

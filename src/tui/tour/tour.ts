@@ -100,9 +100,9 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. In the first step, the student chooses the film (the value) that the
- * node Amy proposes, and the following steps reuse it. The choice is ignored if another node in the tour proposes the
- * same film, since the two proposals would look alike.
+ * Returns the next or previous step of the tour. The result carries `film`, the value that the student gave the node
+ * Amy in the first step. A film that another node in the tour proposes is not carried over, since the two proposals
+ * would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,

@@ -86,8 +86,8 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Combines nodes of the same role into one column if there are more than `most`. `roles` lists the roles to combine;
- * null means all.
+ * Gives a role one shared column if its number of nodes exceeds the limit `most`. This applies only to the given
+ * `roles`, or to all roles if `roles` is null.
  */
 function groupByRole(
   nodes: readonly NodeId[],
@@ -109,7 +109,7 @@ function groupByRole(
   return columns;
 }
 
-// The following functions draw the lifelines and arrows of a row.
+// Drawing of the vertical lifelines (one for each node) and of the arrows between them.
 
 /** The characters of a diagram. Each character takes one column in every terminal that supports it. */
 export const diagramCharacters = {

@@ -163,10 +163,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds a phrase for each sent message, such as "promises 1.r0", to the sentences in `told`. A phrase is skipped if it
- * is a duplicate, or if a sentence already begins with the same verb.
+ * Adds a text for each sent message, such as "promises 1.r0", to the event log texts in `told`. Skips duplicates, and
+ * texts whose verb already begins a text in `told`.
  *
- * `isNews` means that the sentences are above debug level. Then only replies to clients are added.
+ * If `told` holds texts above debug level (`isNews`), only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],
@@ -184,7 +184,10 @@ function addSentMessages(
   return isNews ? [...told, ...sent] : [...sent, ...told];
 }
 
-/** Describes the message in the words of the papers. The message pane shows the names of the types instead. */
+/**
+ * Describes sending the message in the terms of the Paxos papers, such as "promises 1.r0". The message pane shows the
+ * message's type name instead.
+ */
 function messageAction(
   message: Message,
   from: NodeId,

@@ -50,7 +50,7 @@ type NumberedItem = { readonly id: number; readonly event: number };
 /** Equal steps of two nodes share a row if they are at most this far apart. Only the latest rows are searched. */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/** A row omits an event log line if another row showed the line within this time. A row never omits all its lines. */
+/** An event log line that repeats within this time is hidden, unless that would leave its diagram row empty. */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -252,9 +252,10 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
   isWhole ? messages : messages.filter(({ message }) => !isRoutineMessage(message));
 
 /**
- * Whether the diagram shows the row when the event log is set to `level`. It does if the row has:
- * - a log line of that level or higher, or
- * - a chosen value, a new leader or a message. These count at `info` and `debug`, but routine messages only at `debug`.
+ * Whether the diagram shows the row when the event log is set to `level`.
+ * - Every level shows rows with a log line of that level or higher.
+ * - `info` and `debug` also show rows with a chosen value, a new leader or a non-routine message.
+ * - `debug` also shows rows with only routine messages.
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

@@ -14,7 +14,7 @@ import { forkInto } from '../fork.js';
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
-/** A chosen decree, or several consecutive slots. `proposal` and `voters` belong to the first slot. */
+/** One chosen decree, or `count` consecutive chosen slots. `proposal` and `voters` belong to the first slot. */
 export type ChosenValue = {
   readonly type: 'chosen';
   readonly decree: Decree;
@@ -46,7 +46,7 @@ export type TurningPoints = {
   /** Number of older turning points that were dropped. */
   readonly dropped: number;
   fold(record: TraceRecord): void;
-  /** Most of this object's state. It is plain data, so that it can be stored separately. */
+  /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
   /** Returns an independent copy. If `kept` is given, it replaces the `savedState` of the copy. */
   fork(kept?: SavedTurningPoints): TurningPoints;

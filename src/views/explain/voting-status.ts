@@ -57,8 +57,8 @@ export class VotingStatus {
   isPaxosIntact = true;
   readonly progressByProposer = new Map<NodeId, BallotProgress>();
   /**
-   * The value that each proposer wants to propose if no promise forces another value. This value is lost when the
-   * process ends.
+   * The value that each proposer was asked to propose. A promise may force it to propose a different one. A proposer's
+   * entry is lost when its process ends.
    */
   readonly requestedValues = new Map<NodeId, string>();
   /** For each value, the client that submitted it first. */
@@ -172,7 +172,7 @@ export class VotingStatus {
    * the prepare shows the ballot.
    */
   #foldSend(node: NodeId, message: Message): void {
-    // A broken acceptor may accept a proposal without writing this to disk.
+    // Counts a vote when it is sent, too, since a broken acceptor may never persist it.
     const accepted = this.clusterView.nodes.get(node)?.acceptedProposal ?? null;
     if (message.type === 'accepted' && message.decree === this.decree && message.proposal === accepted)
       this.#recordVote(node, accepted);

@@ -141,7 +141,7 @@ function effectsOfRule(rule: FaultRule): readonly FaultEffect[] {
   return harms;
 }
 
-/** For each kind of effect, the field values that switch the effect off in a rule. */
+/** How to turn off each effect of a fault rule. For example, loss is turned off by `lossRatio: 0`. */
 const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<FaultRule> } = {
   loss: { lossRatio: 0 },
   burst: { burst: null },
@@ -205,7 +205,7 @@ function groupLinks(links: readonly Link[]): readonly AffectedLinks[] {
   return [...places, ...[...byReceivers.values()].map(({ from, to }): AffectedLinks => ({ type: 'links', from, to }))];
 }
 
-/** Returns the ids in ascending order, without duplicates and null. */
+/** Removes duplicates and nulls, and sorts the ids in ascending order. */
 const sortedNodeIds = (nodes: readonly (NodeId | null)[]): readonly NodeId[] =>
   [...new Set(nodes)].filter((node) => node !== null).sort((a, b) => a - b);
 

@@ -56,11 +56,9 @@ export type FaultTarget = {
 /** Labels and commands from which the faults panel builds its examples. */
 export type NodeFaultExample = {
   readonly nodeLabel: string;
-  /**
-   * Example arguments for the command `crash` that are valid in this cluster. A client never writes to its disk, so for
-   * a client `tornWriteArguments` names another node.
-   */
+  /** Example arguments for the command `crash` that are valid in this cluster. */
   readonly crashArguments: string;
+  /** The same for a crash during a disk write. Clients never write to disk, so their example names another node. */
   readonly tornWriteArguments: string;
 };
 
@@ -89,18 +87,18 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   eventText(fault: NodeFault<Name>): string;
   /** The result that a scenario prints for the fault's command. */
   scenarioText(fault: NodeFault<Name>): string;
-  /** Returns the fault's text for a preset's plan. */
+  /** Describes the fault when a preset schedules it, such as "a lying disk for a3". */
   planText(fault: NodeFault<Name>, label: string): string;
   readonly nodeTableText: string;
   readonly panelLines: readonly PanelLine[];
 };
 
-/** One of the two states of a fault that is either on or off. */
+/** Some faults are simply on or off. This type describes one of these two states. */
 type FaultState<Name extends NodeFaultName> = {
   readonly fault: NodeFault<Name>;
   /** The verb of the command that sets this state, such as "lie" in "lie a3". */
   readonly verb: string;
-  /** What the node has in this state, including "a" or "an": "a lying disk". */
+  /** Completes the sentence "The node has ...", as in "a lying disk". */
   readonly has: string;
   /** The consequence of this state, in words. */
   readonly effect: string;

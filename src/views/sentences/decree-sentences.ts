@@ -300,8 +300,8 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
-      // A role message is a resend unless this step wins the election. START is a resend unless this step starts the
-      // node.
+      // Role messages are first sent in the step that wins the election, and START in the step that starts the node.
+      // Any other step is resending them.
       return hasEffect(record, 'elected')
         ? info(`gives ${manyNodes(to, label)} their roles`)
         : repeatedMessageSentence(to, message, context);
@@ -370,9 +370,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. A correct node persists only on the first send, so a step that
- * persists nothing is a resend. A broken node may skip persisting even the first time, so `voteTracker` must also have
- * seen the message before.
+ * Whether the node is resending this promise or vote. Two conditions must hold:
+ * - The step persists nothing. A correct node persists only on the first send.
+ * - `voteTracker` has seen the message before. This is needed because a broken node may never persist.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -16,8 +16,8 @@ type VoteTally = {
 };
 
 /**
- * Number of ballots for which votes are kept at each node. Votes for more than two ballots are rarely in flight to a
- * node at the same time.
+ * Number of ballots for which votes are kept at each node. This is generous: a node rarely receives votes for more than
+ * two ballots at a time.
  */
 const voteTalliesMax = 8;
 /**

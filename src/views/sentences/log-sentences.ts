@@ -416,7 +416,7 @@ function protocolEventSentence(
   }
 }
 
-/** Describes the numbers of messages and operations since the node started. */
+/** Describes the node's activity since its start: steps taken, messages sent and received, operations answered. */
 export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
   const work =

@@ -107,7 +107,7 @@ export class LogTracker {
     return known !== undefined && known < slot ? known : null;
   }
 
-  /** Whether a higher slot has a proposal. If so, an empty slot is a hole. */
+  /** Whether any slot above `slot` has a proposal. If so, a no-op in `slot` fills a hole in the log. */
   hasProposalAbove(slot: Slot): boolean {
     return slot < this.highestProposedSlot;
   }

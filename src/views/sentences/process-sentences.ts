@@ -81,7 +81,7 @@ function groupsText(groups: FaultSettings['groups'], label: (node: NodeId) => st
 }
 
 /**
- * Returns a text such as "lets nothing pass from p0 to a3 and a4, from a3 to p0". The text is empty if no link is
+ * Returns a text such as "loses every message from p0 to a3 and a4, from a3 to p0". The text is empty if no link is
  * disconnected.
  */
 function cutLinksText(cuts: readonly CutRule[], label: (node: NodeId) => string): string {
