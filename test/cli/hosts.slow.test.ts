@@ -103,7 +103,7 @@ test.skipIf(bridge === null).each(counts)(
       /was refused: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     await replicas[2]?.waitFor(
-      /was refused: its sender does not use the same key; start all replicas and clients with the same --key/,
+      /was refused: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
     await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);

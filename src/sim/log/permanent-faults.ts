@@ -102,9 +102,9 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
   if (others.length === 0) return null;
   const mute = pick(random, others);
   const serving = configurationsInUse(world, progress);
-  const isSpared = (node: NodeId): boolean =>
+  const isDispensable = (node: NodeId): boolean =>
     canFormQuorums(world, serving, (other) => healthyNodes.has(other) && other !== node);
-  if (!isSpared(mute) || !isSpared(deaf)) return null;
+  if (!isDispensable(mute) || !isDispensable(deaf)) return null;
   const { rules } = logFaultContext;
   setRules(logFaultContext, [...rules, ...isolationRules(mute)]);
   proposeOperations(logFaultContext, healthyNodes, random);
@@ -208,11 +208,11 @@ const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => 
   const delay = random.between(20, 400);
   const leader = leaderOf(logFaultContext, healthyNodes);
   const remaining = new Set([...healthyNodes].filter((node) => node !== leader));
-  const isSpared = canFormQuorums(world, configurationsInUse(world, progress), (node) => remaining.has(node));
-  const gone = leader !== null && isSpared ? isolationRules(leader) : [];
+  const isDispensable = canFormQuorums(world, configurationsInUse(world, progress), (node) => remaining.has(node));
+  const gone = leader !== null && isDispensable ? isolationRules(leader) : [];
   setRules(logFaultContext, [...logFaultContext.rules, { ...noFault, delayMinMs: delay, delayMaxMs: delay }, ...gone]);
   proposeOperations(logFaultContext, remaining, random);
-  return isSpared ? remaining : healthyNodes;
+  return isDispensable ? remaining : healthyNodes;
 };
 
 /** Returns the leader that all voters follow. Returns null if that leader has just stopped or is not healthy. */
@@ -260,12 +260,13 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // A non-member is stopped only half of the time. `isSpared` means that the log can do without the node.
+    // A non-member is stopped only half of the time.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
-    const isSpared =
+    const isDispensable =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&
       (isMember || random.between(0, 1) === 0);
-    if (!isSpared || !nodes.some((other) => survivors.has(other) && progress.knowsMembers(other))) survivors.add(node);
+    if (!isDispensable || !nodes.some((other) => survivors.has(other) && progress.knowsMembers(other)))
+      survivors.add(node);
   }
   return survivors.size < nodes.length ? survivors : null;
 }
