@@ -214,8 +214,8 @@ async function openHostSocket(
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `, although the config file puts this replica on ${hosts[ownIndex]}` : '';
-  const all = `port ${socket.port} on all addresses of this host (${localAddresses().join(', ')})${whose}`;
+  const whose = isStray ? `; the config file says ${hosts[ownIndex]}, but a replica may move to another host` : '';
+  const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
 

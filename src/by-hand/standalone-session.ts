@@ -172,7 +172,7 @@ class StandaloneClusterSession implements StandaloneSession {
   }
 
   async request(request: SessionRequest): Promise<SessionAnswer> {
-    if (this.#isOver) return { ok: false, reason: 'the dashboard of this cluster was closed' };
+    if (this.#isOver) return { ok: false, reason: 'this dashboard is no longer connected to the cluster' };
     return this.#control.handleRequest(request);
   }
 

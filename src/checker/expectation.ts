@@ -123,7 +123,11 @@ function undecidedExpectationState(
       (view.logView?.lastDecidedSlot == null ? 'a value' : `slot ${view.logView.lastDecidedSlot}`);
     return { state: 'failed', text: `${value} is decided, though no decision was expected` };
   }
-  if (elapsedMs < withinMs) return { state: 'open', text: 'nothing is decided so far, as expected' };
+  if (elapsedMs < withinMs)
+    return {
+      state: 'open',
+      text: `nothing is decided, but the preset expects this to last for ${secondsText(withinMs)}`,
+    };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
 }
 

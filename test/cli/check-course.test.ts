@@ -62,7 +62,7 @@ test('with one acceptor empty files pass, and full ones do not', async () => {
   const rest = ['--proposed', prop1, prop2, '--acceptors', '1'];
   const nothing = await check('--course', ...empty, ...rest);
   expect(nothing.stdout).toMatch(
-    /^check 3 {2}all-learned +Failed +nothing was learned, which is correct with only 1 of 3 /m,
+    /^check 3 {2}all-learned +Failed +this failure is expected: nothing can be learned with only 1 of 3 /m,
   );
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);

@@ -169,7 +169,7 @@ test.skipIf(bridge === null || !isLong)(
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(
-      /on all addresses of this host \(10\.77\.0\.4\), although the config file puts this replica on one;/,
+      /on every network interface of this host \(10\.77\.0\.4\); the config file says one, but a replica may move /,
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);

@@ -122,8 +122,7 @@ function earlierPromiseText(
   ballot: Ballot,
   certificateNames: CertificateNames,
 ): string {
-  if (heardBy !== null)
-    return `the vote itself was not recorded, but ${certificateNames.nodeLabel(heardBy)} received it`;
+  if (heardBy !== null) return `we know this only because ${certificateNames.nodeLabel(heardBy)} received the vote`;
   if (promised === null) return 'it had made no promise before, so it was free to accept';
   const order = compareBallots(promised, ballot);
   if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
@@ -191,7 +190,7 @@ function submissionSentence(
   if (submission === null) {
     return arrival === ''
       ? `The recording does not show which client proposed ${value}.`
-      : `The recording does not show when a client proposed ${value}, but ${arrival} with this value.`;
+      : `The value ${value} came from a client: ${arrival}. The recording does not show when the request was sent.`;
   }
   const proposed = `${nodeLabel(submission.client)} proposed ${value} at ${secondsText(submission.atMs)}`;
   return `${proposed}; ${arrival === '' ? 'the recording does not show this request reaching the proposer' : arrival}.`;

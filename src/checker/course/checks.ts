@@ -337,7 +337,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
   const isNothing = learned.every(({ file }) => file.values.length === 0);
   const bad =
     tooFewAcceptorsText !== null && isNothing
-      ? `nothing was learned, which is correct with only ${tooFewAcceptorsText}`
+      ? `this failure is expected: nothing can be learned with only ${tooFewAcceptorsText}`
       : `${formatList(each)} ${of}`;
   // If nothing was learned, a list of all missing values would not help.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
@@ -350,7 +350,11 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
 
 function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAcceptorsText }: CheckedFiles): CourseCheck {
   if (tooFewAcceptorsText !== null)
-    return createSkippedCheck('as-often', null, `nothing can be learned with only ${tooFewAcceptorsText}`);
+    return createSkippedCheck(
+      'as-often',
+      null,
+      `no need to count values: none can be learned with only ${tooFewAcceptorsText}`,
+    );
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
@@ -358,7 +362,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   // Checks 2 and 3 have listed the missing values and those that were never proposed, so this check does not list them
   // again.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'the checks above found values that are missing or were never proposed';
+  const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
     'more often or less often than proposed';

@@ -87,7 +87,9 @@ abstract class FinalReadChecker implements WorkloadChecker {
       return [
         {
           read,
-          text: `${this.violations.label(node)} did not answer a client's read at the end of the run${why}`,
+          text:
+            `${this.violations.label(node)} may have lost data. ` +
+            `It did not answer a client's read at the end of the run${why}`,
           acknowledgedOperation: null,
         },
       ];

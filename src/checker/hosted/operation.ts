@@ -104,10 +104,10 @@ const expectedAnswerFields: {
     list_committed_offsets: ['offsets', 'an offset for each key'],
   },
   'txn-list-append': {
-    txn: ['txn', 'the operations of the request, with a list as the result of each read, such as [["r",1,[5,6]]]'],
+    txn: ['txn', 'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,[5,6]]'],
   },
   'txn-rw-register': {
-    txn: ['txn', 'the operations of the request, with the result of each read filled in, such as [["r",1,5]]'],
+    txn: ['txn', 'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,5]'],
   },
   consensus: { propose: ['value', 'anything'] },
 };
@@ -130,9 +130,9 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the operations of the request, with the result of each read filled in, such as [["r",1,5]]': (value, { txn }) =>
+  'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,5]': (value, { txn }) =>
     matchesTransaction(value, txn, () => true),
-  'the operations of the request, with a list as the result of each read, such as [["r",1,[5,6]]]': (value, { txn }) =>
+  'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,[5,6]]': (value, { txn }) =>
     matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 

@@ -150,8 +150,9 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    const noWrite = 'but no write in between explains that value';
-    return `${cas} reported that key ${key} did not hold ${shortenedText(seen)}. Later ${what}, ${noWrite}`;
+    const later = `Later ${label(culprit.operation.client)} found exactly that value there`;
+    const noWrite = 'but no write in between explains the change';
+    return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
   const noOrder = 'no possible order of the operations explains them all';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);

@@ -217,8 +217,12 @@ export class TransactionChecker implements WorkloadChecker {
       own.set(key, { values, isWhole: true });
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
-      if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each)))
-        return { ...step, contradiction: 'so it saw its own write before making that write' };
+      if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
+        const contradiction = this.hasLists
+          ? 'but the list has an element that T1 itself appends only after this read'
+          : 'but T1 itself writes that value only after this read, or had already overwritten it';
+        return { ...step, contradiction };
+      }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');

@@ -90,8 +90,8 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `Its last snapshot covered only the slots below ${before.snapshotBelow}`;
-      const text = `${label} restarts and claims a snapshot of the slots below ${held.snapshotBelow}. ${known}`;
+      const known = `But before the restart, its snapshot covered only the slots below ${before.snapshotBelow}`;
+      const text = `${label} restarts with a snapshot of the slots below ${held.snapshotBelow}. ${known}`;
       const first = evidence(
         origin,
         `the recording does not show that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
@@ -277,7 +277,7 @@ export class LogProperties {
     const label = this.violations.label(acceptor.node);
     const text =
       `${label} accepts ${words}, but it is not a member. ` +
-      'Either it never joined the cluster, or it had a different disk when it joined';
+      'Either it never joined the cluster, or its disk was replaced. A node with a new disk must join again';
     const first = evidence(
       origin,
       'a node may vote only if the cluster has registered its disk. ' +

@@ -92,9 +92,10 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
 
 function courseCheckLines({ number, name, state, text, findings, findingCount }: CourseCheck, width: number): string[] {
   const title = number === null ? '       ' : `check ${number}`;
+  const stateText = state === 'not asked' ? 'skipped' : state;
   const rest = findings.length === 0 ? 0 : findingCount - findings.length;
   return [
-    `${title}  ${name.padEnd(width)}  ${state.padEnd(9)}  ${text}`,
+    `${title}  ${name.padEnd(width)}  ${stateText.padEnd(9)}  ${text}`,
     ...findings.map((finding) => `           ${finding.text}`),
     ...(rest > 0 ? [`           and ${rest} more`] : []),
   ];

@@ -96,8 +96,8 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3's compare-and-set reported that key k did not hold 4. " +
-        'Later c3 read 4 from key k, but no write in between explains that value',
+      "c3's compare-and-set reported that key k did not hold the value 4. " +
+        'Later c3 found exactly that value there, but no write in between explains the change',
       4,
     ],
     [

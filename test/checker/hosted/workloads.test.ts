@@ -114,7 +114,8 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      "nothing-lost: n1 did not answer a client's read at the end of the run: the program does not run",
+      'nothing-lost: n1 may have lost data. ' +
+        "It did not answer a client's read at the end of the run: the program does not run",
     ],
     [
       'g-counter',
@@ -212,7 +213,9 @@ test('the verdict is unknown if a node does not answer its final read', () => {
     ],
   ]);
   expect(state).toBe('unknown');
-  expect(unknown[0]).toMatch(/n\d did not answer a client's read at the end of the run: "?no answer within 5 s/);
+  expect(unknown[0]).toMatch(
+    /n\d may have lost data\. It did not answer a client's read at the end of the run: "?no answer within 5 s/,
+  );
 });
 
 test('the verdict is unknown if the run has no final reads', () => {

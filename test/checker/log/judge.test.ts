@@ -286,7 +286,8 @@ const cases: readonly Case[] = [
     rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
-      'r2 restarts and claims a snapshot of the slots below 9. ' + 'Its last snapshot covered only the slots below 0',
+      'r2 restarts with a snapshot of the slots below 9. ' +
+      'But before the restart, its snapshot covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
