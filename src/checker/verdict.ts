@@ -104,7 +104,7 @@ const decreePropertySentences = {
     'if acceptors reported earlier votes, it proposed the value with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'everybody learned the decision when the cluster ran long enough without faults',
+  progress: 'if the cluster ran long enough without faults, everybody learned the decision',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -146,7 +146,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'no newly submitted value was learned while less than a quorum of acceptors was running',
+  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after its submission',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -163,10 +163,10 @@ const hostedPropertySentences = {
   'right-sum': 'each final read of the counter returned the sum of all additions',
   linearizability: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
   'unique-offsets': 'no two messages got the same position (offset) in the same log',
-  'nothing-skipped': 'when a client asked for the messages in a log, the node never skipped an acknowledged message',
+  'nothing-skipped': 'reading a log never skipped a message that a node had confirmed as stored',
   'growing-offsets':
     'nodes returned the messages of a log in order, and none from before the position that the client asked for',
-  'committed-offsets': 'no node claimed that clients had read further in a log than the clients had reported',
+  'committed-offsets': 'no node overstated how far the clients had read in a log',
   'read-uncommitted': 'there is one order of the transactions, and every key received its writes in that order',
   'read-committed':
     'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',

@@ -78,7 +78,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
   [
     'explore --loss --duplicate any',
-    'leave out --loss: it is not needed, since "--duplicate any" lets a message arrive many times or not at all',
+    'leave out --loss: with "--duplicate any", the search already includes lost messages',
   ],
   [
     'explore --quirk answers-before-sync',

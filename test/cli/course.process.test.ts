@@ -94,8 +94,8 @@ describe('the exit of one process does not affect the others', () => {
     client.write(`1\n2\n${'x'.repeat(20_000)}\n3\n`);
     expect(await client.exit).toEqual({ code: 2, signal: null });
     expect(client.err()).toBe(
-      'client 1: line 3 of standard input: expected at most 15900 bytes; ' +
-        'the earlier lines are decided, but this line and all later lines were not submitted\n',
+      'client 1: line 3 of standard input is longer than the limit of 15900 bytes. ' +
+        'This line and all later lines were not submitted. All earlier values were decided\n',
     );
     await learner.lines(2);
     expect(learner.out()).toBe('1\n2\n');
@@ -166,7 +166,7 @@ describe('course-kit', () => {
     for (const _ of ['new', 'again']) {
       expect(await run('course-kit', kit)).toEqual({
         code: 0,
-        stdout: `wrote all programs to the folder ${kit}; there, run ./acceptor.sh ID CONFIG and the other scripts\n`,
+        stdout: `wrote all programs to the folder ${kit}. The README.md in that folder explains how to start them\n`,
         stderr: '',
       });
     }

@@ -110,8 +110,8 @@ describe('membership and leadership', () => {
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
-        'To let the replica vote again, type "members add 0 remove 0" in a client. ' +
-        'Here "add 0" means the new disk, and "remove 0" means the old disk',
+        'To let the replica vote again, remove it from the cluster and add it back. ' +
+        'To do both at once, type "members add 0 remove 0" in a client',
     );
   });
 

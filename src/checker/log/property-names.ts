@@ -127,10 +127,10 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'every client got an answer when the cluster ran long enough without faults',
+    sentence: 'if the cluster ran long enough without faults, every client got an answer',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'every client got an answer when the cluster ran long enough without faults',
+    broadcastSentence: 'if the cluster ran long enough without faults, every client got an answer',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and every value was learned when the cluster ran long enough without faults',
+    sentence: 'no learner skipped a value; if the cluster ran long enough without faults, every value was learned',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

@@ -176,7 +176,7 @@ export function judgeCheckpoint(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `the rewritten disk contained no promise for ${ballot} or a higher ballot`),
+      evidence(origin, `${label} rewrote its disk, but saved neither that promise nor a higher one`),
     );
   }
   acceptor.durableState = held.durableState;

@@ -212,8 +212,8 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. It has no snapshot that replaces all those votes`;
-    const first = evidence(record, `its snapshot covers the slots below ${acceptor.snapshotBelow}`);
+      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers`;
+    const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }
   const whole = joinPromiseParts(acceptor, message, told);

@@ -161,8 +161,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
-  `To let the replica vote again, type "members add ${id} remove ${id}" in a client. ` +
-  `Here "add ${id}" means the new disk, and "remove ${id}" means the old disk`;
+  'To let the replica vote again, remove it from the cluster and add it back. ' +
+  `To do both at once, type "members add ${id} remove ${id}" in a client`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -173,7 +173,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
         `${message}. The disk is damaged, and promises may be lost. ` +
-        `Run "${move}", then restart the replica to get a new disk. ${rejoinAdvice(id)}`
+        `Run "${move}" and restart the replica. It then has an empty disk and cannot vote. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':

@@ -25,7 +25,7 @@ export async function writeCourseKit(folder: string, { courseFolder }: Installat
     return exitWithUsageError(`${folder}: cannot write the kit to this folder (${errorReason(error)})`);
   }
   process.stdout.write(
-    `wrote all programs to the folder ${folder}; there, run ./acceptor.sh ID CONFIG and the other scripts\n`,
+    `wrote all programs to the folder ${folder}. The README.md in that folder explains how to start them\n`,
   );
   return exitCodes.success;
 }

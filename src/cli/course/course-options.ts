@@ -214,7 +214,7 @@ export function courseHelp(role: CourseRole | null): string {
 const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   all: `One process of an atomic broadcast. Roles: ${courseRoles.join(', ')}.`,
   client: 'Submits each line of standard input as a value. Runs until SIGTERM, even after the input ends.',
-  proposer: 'Acts as the leader, or takes over if the leader fails. Runs until SIGTERM.',
+  proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until SIGTERM.',
   acceptor: 'Accepts or rejects proposals. Keeps nothing on disk, so its votes no longer count after a restart.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

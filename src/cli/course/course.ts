@@ -132,8 +132,8 @@ function inputWarnings([first = '']: readonly string[]): readonly string[] {
 }
 
 const lineTooLongText = (lineNumber: number, lengthMax: number): string =>
-  `line ${lineNumber} of standard input: expected at most ${lengthMax} bytes; ` +
-  'the earlier lines are decided, but this line and all later lines were not submitted';
+  `line ${lineNumber} of standard input is longer than the limit of ${lengthMax} bytes. ` +
+  'This line and all later lines were not submitted. All earlier values were decided';
 
 /** Splits bytes into lines. Each line is a string with one character (U+0000 to U+00FF) for each byte. */
 export type LineSplitter = {

@@ -102,7 +102,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     })),
     ...lessons.map(({ name, title, teaches }) => ({
       section: 'Learn' as const,
-      group: 'real clusters (start at the top)',
+      group: 'real clusters (try them in order)',
       name,
       title,
       teaches: [teaches],

@@ -27,12 +27,13 @@ In the table of results:
   FAILED    values were not learned in time
   WRONG     safety was violated; for example, learners disagree on the order,
             or a value was learned twice or without a quorum
-  too busy  no verdict: the test failed, but only while other software kept
-            this machine busy
+  too busy  a failure that does not count, because other software kept this
+            machine busy during the test
 
 A submission can also be a single program, which is started once per node (see
-"paxos-tui host --help"). Grade it with -w (the workload) or --bin. The test
-"calm" then has no faults. Each other test injects one kind of fault:
+"paxos-tui host --help"). Choose its workload with -w. If you list folders, give
+the program's file name with --bin. The test "calm" runs the program without
+faults. Each other test injects one kind of fault:
 
   delay, loss, partition, pause, kill
 

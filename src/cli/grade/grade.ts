@@ -133,7 +133,7 @@ async function gradeSubmission({
         };
       const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
       results.set(test.name, result);
-      if (result.state === 'too busy') printNotice(`  the test "${test.name}" has no verdict, since ${result.reason}`);
+      if (result.state === 'too busy') printNotice(`  the test "${test.name}" failed: ${result.reason}`);
       else printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
       // A program that does not start in one test will not start in the other tests.
       if (result.state === 'not started') return { name, problem: null, results };
@@ -269,8 +269,8 @@ export async function runWithRetries({
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
-    `other software kept this machine busy for ${busy} of ${all} s. ` +
-    `That may have caused this problem: ${attempt.reason}`;
+    `${attempt.reason}. This failure does not count, ` +
+    `because other software kept this machine busy for ${busy} of ${all} s`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -253,7 +253,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
       `every run will reuse ${disk}, so values from earlier runs would look like violations. ` +
-        'Use a relative path instead: "paxos-tui host" then gives each run new disks, in a new folder',
+        'Use a relative path for --disk, so that "paxos-tui host" can give each run new disks',
     );
   }
   return exitCodes.success;

@@ -58,7 +58,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'leave out --loss: it is not needed, since "--duplicate any" lets a message arrive many times or not at all';
+    return 'leave out --loss: with "--duplicate any", the search already includes lost messages';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));

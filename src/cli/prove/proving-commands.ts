@@ -12,7 +12,7 @@ import type { ExploreOptions } from './explore-options.js';
 const simHelpText = `
 A preset describes a cluster, and a seed fixes all random choices of one run.
 --swarm adds random faults, and --quirk runs a deliberately broken Paxos.
---strokes takes random steps instead of simulating time (a random walk).
+--strokes runs a random walk, which is explained below.
 
 General options that also apply:
   --seed <number>    the seed to run (default: the preset's, or 1); the same
@@ -28,7 +28,7 @@ Examples:
   paxos-tui sim run2 --seeds 1..10000  ten thousand seeds on all cores; stop at
                                        the first failure
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
-                                       which seed exposes this broken Paxos?
+                                       find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
                                        show the bug in as few steps as possible
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
@@ -142,7 +142,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .description('simulate a cluster: show each message of one run, or test many random runs on all cores')
     .argument('[preset]', "a preset's name or file, or a .js file with your own protocol")
     .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
-    .option('--swarm', "run one seed with random faults (as --seeds does) instead of the preset's faults")
+    .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
     .option('--strokes', 'test a replicated log or an atomic broadcast in random steps (see "Random walks" below)')
     .option(
       '--small',
@@ -181,7 +181,7 @@ export function addScenarioCommand(
     .description('replay scenarios that show the rules of the protocol; list them if no name is given')
     .argument('[name...]', 'names of scenarios, or files of your own')
     .option('--write', "write the cluster's answer to each command into the file")
-    .option('--quiet', "print only where the cluster's answer to a command differs from the file")
+    .option('--quiet', 'print only the answers that differ from those saved in the file')
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
       if (names.length === 0) {
@@ -267,9 +267,8 @@ states, so you may want to set --states-max.
 What is explored for single-decree Paxos:
   - The nodes are proposers, acceptors and learners. The search skips the leader
     election at the start. Each proposer has one request with its own value.
-  - Messages arrive in any order, and some never arrive.
-  - You do not need --loss to test lost messages. That option only turns each
-    loss into a separate step. It adds states, but never changes the verdict.
+  - Messages arrive in any order, and some never arrive. So the search includes
+    lost messages, even without --loss.
   - A node that crashes restarts from its disk at once. It may also crash
     between syncing its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
