@@ -37,11 +37,8 @@ export const recordStreamParameter = 'stream';
  */
 export function authorizeConnection(request: IncomingMessage, tokens: Tokens, hasKey = false): AdmissionDecision {
   if (request.headers.origin !== undefined) {
-    return {
-      admittedAs: 'nobody',
-      status: '403 Forbidden',
-      reason: 'a connection from a web page (recognised by the Origin header that browsers add)',
-    };
+    // Browsers add the Origin header to every WebSocket connection that a web page opens.
+    return { admittedAs: 'nobody', status: '403 Forbidden', reason: 'a connection from a web page' };
   }
   const control = /^Bearer (.+)$/.exec(request.headers.authorization ?? '')?.[1];
   const parameters = parametersOf(request.url ?? '/');

@@ -494,7 +494,7 @@ class CourseSession {
       this.#run.note(
         'warning',
         `messages from ${node.name} to other ${node.role} are lost. ` +
-          'To deliver them, paxos-tui needs either Perl or Node.js 22.12 or later. Install one of the two',
+          'To fix this, install Perl, or upgrade Node.js to at least version 22.12',
       );
     }
     if (event.type === 'overflow') {

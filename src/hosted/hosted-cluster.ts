@@ -114,7 +114,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('the dashboard cannot make your own programs start a new instance of Paxos');
+      return requestRejected('you cannot start the next decree here: that works only with the built-in Paxos');
   }
 }
 

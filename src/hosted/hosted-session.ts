@@ -33,7 +33,7 @@ import {
   summarizeFailures,
 } from './hosted-programs.js';
 import { HostedRun, type HostedRunOptions } from './hosted-run.js';
-import { invalidLineText, parseProgramLine } from './line.js';
+import { parseProgramLine } from './line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { type HostedEnvelope, HostedNetwork } from './network.js';
 import { type HostedRunPlan, presetOfPlan, topologyOf } from './plan.js';
@@ -46,6 +46,7 @@ import { createWorkload } from './workloads.js';
 /** The output of a node's latest process so far. */
 type PrintedOutput = {
   hasPrinted: boolean;
+  /** What is wrong with the first invalid line, followed by the line itself. */
   firstInvalidLine: string | null;
   /** Number of lines in the current time window that are not valid messages. */
   invalidLineCount: number;
@@ -302,7 +303,7 @@ class HostedSession {
       if (!line.ok) {
         const shown = truncateText(text, invalidLineLengthMax);
         const invalid = `${line.problem}: ${shown}`;
-        node.firstInvalidLine ??= invalidLineText(shown, line.problem);
+        node.firstInvalidLine ??= `${line.problem}. The line was: ${shown}`;
         if (this.#countInvalidLine(node)) effects.push({ type: 'print', text: invalid, isStray: true });
         continue;
       }
@@ -382,7 +383,7 @@ class HostedSession {
     );
     const client = clients.find(({ isFree }) => isFree) ?? clients.find(({ hasQueuedRequest }) => !hasQueuedRequest);
     if (client === undefined)
-      return requestRejected('your last request still waits for a client: try again in a moment');
+      return requestRejected('your previous request has not been sent yet: try again in a moment');
     void client.sendRequest({ ...body });
     return requestAccepted;
   }
@@ -482,7 +483,7 @@ const missingShebangText =
 
 /** Describes the output of a program that did not answer `init`, and the probable mistake. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {
-  if (firstInvalidLine !== null) return `it printed ${firstInvalidLine}`;
+  if (firstInvalidLine !== null) return `it printed an invalid line: ${firstInvalidLine}`;
   if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
   if (begun === '') {

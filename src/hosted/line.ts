@@ -17,7 +17,7 @@ export type ParsedLine =
     }
   | { readonly ok: false; readonly problem: string };
 
-/** Describes an invalid line. The text is meant to follow "printed" or "prints". */
+/** Describes an invalid line. The text is meant to follow "prints". */
 export const invalidLineText = (text: string, problem: string): string =>
   `the line "${text}", which is not a message (${problem})`;
 

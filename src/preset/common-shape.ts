@@ -84,8 +84,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of the run with --headless, which shows no dashboard. If you plan faults for fixed times, ' +
-        'choose the same speed as in "pace". At a different speed, a fault may hit a different step of Paxos.',
+      'Speed of the run with --headless, which shows no dashboard. The setting "pace" gives the speed with a ' +
+        'dashboard. Make the two equal if a fault at a fixed time should hit the same step of Paxos in both runs.',
     ),
     'full',
   ),

@@ -25,7 +25,7 @@ export function presetKindOf(data: unknown): PresetKindResult {
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
-    const text = `this setting is only for a cluster of replicas, but this cluster has separate ${ofDecrees}`;
+    const text = `this setting works only with replicas, not with ${ofDecrees}. Remove it, or use replicas in "nodes"`;
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };

@@ -48,8 +48,8 @@ function problemOfMembers({ f, nodes: { replicas, joiners }, ...shape }: LogShap
     };
   }
   if (f !== undefined && replicas !== undefined && replicas !== 2 * f + 1) {
-    const advice = 'change this number, or change or remove f';
-    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}; ${advice}`;
+    const advice = `Set replicas to ${2 * f + 1}. If you want to keep ${replicas}, change or remove f`;
+    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}. ${advice}`;
     return { path: ['nodes', 'replicas'], text };
   }
   const sum = memberCountOf({ f, nodes: { replicas, joiners }, ...shape }) + joiners;

@@ -75,8 +75,9 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('lists of operations inside a list, such as [[put A 9, get A], [get B]]')),
-        'Lists of operations. Within a list, an operation is sent when the previous one ' +
-          'is answered. $client is replaced by the number of the client, counting from 0.',
+        'The operations that the client sends. With [[put A 9, get A], [get B]], it sends "put A 9" and "get B" ' +
+          'at the same time. It sends "get A" once "put A 9" is answered. ' +
+          'In an operation, you can write $client for the number of the client, counting from 0.',
       ),
     ),
     keys: v.optional(
@@ -135,8 +136,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. It also delays membership changes: with a ' +
-        'window of 10, a change that is decided in slot 5 takes effect in slot 15.',
+      'How many slots the leader may work on at the same time. A membership change takes effect this many ' +
+        'slots after it is decided. With 10, a change decided in slot 5 takes effect in slot 15.',
     ),
     defaultLogSettings.window,
   ),

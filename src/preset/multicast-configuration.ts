@@ -66,7 +66,7 @@ export function problemOfMulticast(shape: MulticastShape): Problem | null {
   const { acceptors } = shape.nodes;
   const most = acceptorsMaxOf(shape);
   if (acceptors > most) {
-    const text = `expected at least ${acceptors} (the number of acceptors), found ${most}`;
+    const text = `the preset has ${acceptors} acceptors, so this maximum must be at least ${acceptors}, not ${most}`;
     return { path: ['broadcast', 'acceptors-max'], text };
   }
   return null;

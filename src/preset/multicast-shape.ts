@@ -119,7 +119,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Maximum number of acceptors. A quorum is more than half of this number, even if fewer are running.',
+      'Number of acceptors in the full cluster. You may start fewer, but not more. ' +
+        'With 5, a quorum is always 3 acceptors, however many you start.',
     ),
   ),
 });

@@ -155,7 +155,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
       oneOfShape(crashPoints),
       'When the node crashes. "before-persist": it has received a message, but not yet written to its disk. ' +
         '"torn-persist": in the middle of that write. "after-persist": after that write, but before it replies. ' +
-        '"before-send": just before it sends a message. The setting "on" gives the type of the message.',
+        '"before-send": just before it sends a message. ' +
+        'In all four cases, choose the type of message with a line such as "on: accept".',
     ),
     on: messageTypeShape(
       protocol,
@@ -285,8 +286,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Ends the fault "lie", so the disk of this node works correctly again. ' +
-        'Writes that were already lost in a crash stay lost. All other writes are now safe.',
+      'The disk of this node stops lying (see "lie"). It now saves the writes that it only pretended to save, ' +
+        'unless a crash has already lost them.',
     ),
   ),
 });

@@ -108,6 +108,10 @@ const ignoredReasons: readonly Rewording[] = [
     /^accept (\S+) with another value than the decided one in slot (\d+)$/,
     'ballot $1 proposes a value for slot $2, but a different value is already decided there',
   ],
+  [
+    /^a vote for a second value in ballot (\S+)$/,
+    'ballot $1 may have only one value, but an earlier vote in it was for a different value',
+  ],
   [/^a (promise|accepted|rejected) from a node that is not an acceptor$/, 'only acceptors may send $1 messages'],
   [/^a decision from a node that is neither learner nor proposer$/, 'only learners and proposers may send a decision'],
   [

@@ -65,9 +65,9 @@ describe('requests to the whole cluster', () => {
     await seen.untilSome((record) => record.kind === 'note' && record.level === 'warning');
     const notes = seen.records.flatMap((record) => (record.kind === 'note' ? [record.text] : []));
     expect(notes).toEqual([
-      "now carrying out the preset's plan for 10 ms: kill a1",
-      "now carrying out the preset's plan for 20 ms: restart a1",
-      "now carrying out the preset's plan for 40 ms: resume a2",
+      'at 10 ms, as planned in the preset: kill a1',
+      'at 20 ms, as planned in the preset: restart a1',
+      'at 40 ms, as planned in the preset: resume a2',
       "the preset's plan (resume a2 at 40 ms) could not be carried out: a2 is not paused",
     ]);
   });

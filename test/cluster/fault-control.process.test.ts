@@ -98,11 +98,11 @@ describe('faults of a running cluster', () => {
     await seen.until(processEvent(3, 'disk-lies'));
     const notes = seen.records.flatMap((record) => (record.kind === 'note' ? [record.text] : []));
     expect(notes).toEqual([
-      "now carrying out the preset's plan for 1 ms: a partition into {p0} and {a1}",
-      "now carrying out the preset's plan for 2 ms: end the partition",
-      "now carrying out the preset's plan for 3 ms: cut the link from p0 to a1",
-      "now carrying out the preset's plan for 4 ms: a crash of a2 at prepare number 1 (torn-persist)",
-      "now carrying out the preset's plan for 5 ms: a lying disk for a3",
+      'at 1 ms, as planned in the preset: a partition into {p0} and {a1}',
+      'at 2 ms, as planned in the preset: end the partition',
+      'at 3 ms, as planned in the preset: cut the link from p0 to a1',
+      'at 4 ms, as planned in the preset: a crash of a2 at prepare number 1 (torn-persist)',
+      'at 5 ms, as planned in the preset: a lying disk for a3',
     ]);
   });
 });

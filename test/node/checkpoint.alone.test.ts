@@ -150,7 +150,7 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
       expect(open).toThrow(
-        /offset 32: the data of write number 0 is damaged or missing, and a crash cannot be the cause\. This data (?:was a snapshot|had been saved)/,
+        /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because the write (?:was a snapshot|had already finished)/,
       );
     }
   }
@@ -172,7 +172,7 @@ test('after a checkpoint, a torn last write is removed, but earlier damage is re
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
   expect(open).toThrow(
-    /offset 32: the data of write number 0 is damaged or missing, and a crash cannot be the cause\. The damage is in the middle of the file/,
+    /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because the damage is not at the end of the file/,
   );
 });
 

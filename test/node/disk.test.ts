@@ -9,7 +9,7 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedText = 'is damaged or missing, and a crash cannot be the cause. ';
+const damagedText = 'is damaged or missing. A crash cannot be the cause, because ';
 
 let folder: string;
 let file: string;
@@ -176,7 +176,7 @@ describe('damage before the last batch', () => {
     damage(second - 1);
     truncateSync(file, third - 1);
     expect(() => open()).toThrow(
-      `${file}: offset ${first}: the data of write number 1 ${damagedText}The damage is in the middle of the file`,
+      `${file}: offset ${first}: the data of write number 1 ${damagedText}the damage is not at the end of the file`,
     );
   });
 
@@ -186,14 +186,14 @@ describe('damage before the last batch', () => {
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
     const missing =
       `offset ${first}: the data of write number 1 ${damagedText}` +
-      `The next intact write is number 2, at offset ${first}`;
+      `an intact write comes after it (number 2, at offset ${first})`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
     const foreign =
       `offset ${identity}: the data of write number 0 ${damagedText}` +
-      `The next intact write is number 0, at offset ${identity}`;
+      `an intact write comes after it (number 0, at offset ${identity})`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -213,7 +213,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = `${damagedText}This data had been saved earlier`;
+  const durable = `${damagedText}the write had already finished`;
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();

@@ -100,8 +100,8 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: the data of write number 0 is damaged or missing, and a crash cannot be the cause. ` +
-        'The damage is in the middle of the file. ' +
+      `${file}: offset 32: the data of write number 0 is damaged or missing. A crash cannot be the cause, because ` +
+        'the damage is not at the end of the file. ' +
         'The node may have lost promises, so it must not use this disk. ' +
         'To restart the node with an empty disk, type ":wipe a1" in the dashboard\n',
     );

@@ -106,7 +106,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting is only for a cluster of replicas, but this cluster has separate proposers',
+    'log: this setting works only with replicas, not with proposers. Remove it, or use replicas in "nodes"',
   ],
   [
     'no number of replicas',
@@ -116,7 +116,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'an f that does not fit',
     { f: 2, nodes: { replicas: 3 } },
-    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3; change this number, or change or remove f',
+    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3. ' +
+      'Set replicas to 5. If you want to keep 3, change or remove f',
   ],
   [
     'too many replicas and joining nodes in total',

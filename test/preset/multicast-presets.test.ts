@@ -153,7 +153,7 @@ describe('a mistake is refused in one sentence', () => {
       'acceptors-max below the number of acceptors',
       'transport:',
       'broadcast: { acceptors-max: 2 }\ntransport:',
-      '8: broadcast.acceptors-max: expected at least 3 (the number of acceptors), found 2',
+      '8: broadcast.acceptors-max: the preset has 3 acceptors, so this maximum must be at least 3, not 2',
     ],
     ['a line break in a value', 'one,', '"o\\nne",', '5: clients[0].values[0]: expected a value on one line'],
     ['too many clients', 'count: 2', 'count: 19', '4: clients: expected at most 19 clients in total, found 21'],

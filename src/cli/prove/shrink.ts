@@ -87,8 +87,8 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'the scenario is not limited to one decree (one instance of Paxos), ' +
-        'because the violation did not occur with one decree alone',
+      'a single decree (instance of Paxos) was not enough to reproduce the violation, ' +
+        'so the scenario may contain several',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation did not occur without it');

@@ -89,7 +89,8 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `${nameOrPath}: the clients have nothing to send, so this run uses --set ${shellQuoted([suggestedOverride])}`,
+    `${nameOrPath}: the clients have nothing to send. ` +
+      `This run gives them sample input, as if you had typed --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }

@@ -48,6 +48,6 @@ export function runPageText(
   }
   const last = shown.at(-1);
   const end =
-    last === undefined || last.kind === 'end' ? [] : [endRecordAfter(shown, last, 'the page shows no later events')];
+    last === undefined || last.kind === 'end' ? [] : [endRecordAfter(shown, last, 'the run is shown only up to here')];
   return { ok: true, text: pageText({ type: 'run', fromMs }, [...shown, ...end], installation) };
 }

@@ -120,7 +120,8 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
   );
   return trueSentences([
     [inFlight.size > 0, `${inFlight.size} slots are in flight`],
-    [nextSlot !== decidedBelow, `its next free slot is ${nextSlot}, but its first undecided slot is ${decidedBelow}`],
+    [nextSlot > decidedBelow, `it has used the slots up to ${nextSlot - 1}, but slot ${decidedBelow} is undecided`],
+    [nextSlot < decidedBelow, `it would propose in slot ${nextSlot} next, but that slot is already decided`],
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,

@@ -128,7 +128,7 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
     [membership === null, 'it has yet to find out who the members are'],
     [
       appliedBelow < peersDecidedBelow,
-      `the log is decided up to slot ${peersDecidedBelow - 1}, but it has not yet applied slot ${appliedBelow}`,
+      `it has not yet applied slot ${appliedBelow}, although the log is decided up to slot ${peersDecidedBelow - 1}`,
     ],
     [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not applied it`],
     [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],

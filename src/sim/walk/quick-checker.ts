@@ -21,6 +21,7 @@ import { commandsOf, answersOf } from '../../paxos/command.js';
 import { formatLogBallot, type MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';
+import { plainIgnoredReason } from '../../views/recorded-words.js';
 
 /** The first violation. */
 export type QuickFinding = { readonly text: string; readonly slot: Slot | null; readonly record: StepRecord | null };
@@ -148,7 +149,9 @@ export class QuickChecker {
       case 'configured':
         return this.#checkConfiguration(effect.configuration);
       case 'ignored':
-        return violationPattern.test(effect.reason) ? { text: `a node reports: ${effect.reason}`, slot: null } : null;
+        return violationPattern.test(effect.reason)
+          ? { text: `a node reports: ${plainIgnoredReason(effect.reason)}`, slot: null }
+          : null;
       case 'invoke':
         this.#answeredBeforeRead.set(commandKeyOf(effect), this.#answeredBelow);
         return null;
