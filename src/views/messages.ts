@@ -270,8 +270,15 @@ function deliveryFaultOutcome(record: DeliveryFaultRecord): MessageOutcome {
   return { state: record.fate, atMs: record.atMs, isFinal: record.fate === 'lost', stateDetail };
 }
 
+/** Short texts for the refusal reasons whose recorded names are unclear. The other names are shown unchanged. */
+const shortRefusalTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
+  'not the disk of that seat': 'the sender lost its disk',
+  'not for this disk': 'meant for another node or disk',
+};
+
 function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {
-  return { state: 'refused', atMs: record.atMs, isFinal: true, stateDetail: record.reason };
+  const stateDetail = shortRefusalTexts[record.reason] ?? record.reason;
+  return { state: 'refused', atMs: record.atMs, isFinal: true, stateDetail };
 }
 
 /** Returns the ballot that a promise, rejected or accepted message answers; null for other message types. */

@@ -58,7 +58,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   expect(code).toBe(1);
   expect(stdout).toMatch(/^the checker agrees: .* is violated: /m);
   expect(stdout).toContain('bounds: 3 replicas, of which 2 may lead. ');
-  expect(stdout).toContain('Each run has at most 1 slot, ');
+  expect(stdout).toMatch(/Each run has [^.]+ and at most 1 slot\. /);
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold/);

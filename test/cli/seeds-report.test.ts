@@ -138,11 +138,9 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    expect(linesOf(1_000, duelless).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; situations that never occurred: a duel',
-    ]);
+    expect(linesOf(1_000, duelless).slice(2)).toEqual(['25 of 26 coverage goals reached; not seen in any run: a duel']);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; situations that never occurred: a duel',
+      '25 of 26 coverage goals reached; not seen in any run: a duel',
       'none of 1,001 seeds led to these situations; ' +
         'they may be impossible in this cluster (for example, a duel needs two proposers)',
     ]);
@@ -159,7 +157,7 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; situations that never occurred: ' +
+      '25 of 26 coverage goals reached; not seen in any run: ' +
         'an acceptor that was asked to vote after it had lost its disk',
     ]);
   });

@@ -143,7 +143,9 @@ describe('the outcome of a message', () => {
     const reason = 'not for this disk';
     script.records.push({ ...envelope, kind: 'refused', reason, bytes: 9, address: '127.0.0.1:1', datagrams: 1 });
     expect([fate, delayMs]).toEqual(['lost', 0]);
-    expect(fold(script.records).messages).toMatchObject([{ state: 'refused', stateDetail: reason }]);
+    expect(fold(script.records).messages).toMatchObject([
+      { state: 'refused', stateDetail: 'meant for another node or disk' },
+    ]);
   });
 
   test('a message has no receiver if that exits before or after the send, until it restarts', () => {

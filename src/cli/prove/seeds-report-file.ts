@@ -218,7 +218,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${formatThousands(seeds)}${of} run, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
-      unseen.length === 0 ? '' : `; situations that never occurred: ${missing.join(', ')}${more}`
+      unseen.length === 0 ? '' : `; not seen in any run: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),
   ];

@@ -68,8 +68,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'ballots-without-node': describeBug(
     'promise-monotone',
-    'A ballot is a round and a node id, but acceptors compare only the round. So two proposers in the same round ' +
-      'do not pre-empt each other.',
+    'Acceptors compare only the rounds of ballots, and ignore the node ids. So an acceptor that has promised 1.p1 ' +
+      'still accepts the lower ballot 1.p0.',
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
@@ -216,8 +216,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'After a restart, an acceptor wrongly reports that it has only a snapshot of some slots. A new leader then waits ' +
-      'for that snapshot instead of proposing in those slots. If the acceptor crashes, the leader may wait forever.',
+    'A restarted replica wrongly reports that it has replaced some votes with a snapshot. So a new leader waits ' +
+      'for that snapshot. If the replica goes down before sending it, the leader may wait forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -246,14 +246,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader learns of this ' +
-      'and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and assumes that x won.',
+    'An old leader proposes x for a slot, then learns that y won under a new leader. It should step down, but ' +
+      'instead tells its followers "this slot is decided". A follower that accepted x assumes that x won.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, but y is decided there under a new leader. The old leader catches up ' +
-      'from a snapshot and wrongly keeps leading. A follower that accepted x hears that the slot is decided, and ' +
-      'assumes that x won.',
+    'An old leader proposes x for a slot, then installs a snapshot in which y won that slot. It should step down, ' +
+      'but instead tells its followers "this slot is decided". A follower that accepted x assumes that x won.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -293,8 +292,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'answers-end-once': describeLogBug(
     'progress',
-    'A client sends a last command to end its session. Replicas answer this command only once, so the client ' +
-      'waits forever if the answer is lost.',
+    'A client asks to end its session, and the answer is lost. The client asks again, but the replicas wrongly ' +
+      'ignore the repeated request. So the client waits forever.',
   ),
   'counts-old-members': describeLogBug(
     'membership',
@@ -302,8 +301,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change takes effect in the very next slot, even if that slot was already proposed to the old ' +
-      'members.',
+    'A membership change takes effect too early, in the very next slot. The old members may already be voting on ' +
+      'that slot.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -330,15 +329,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A learner must ask which acceptors belong to the cluster. Here, it mistakes a delayed message from an old ' +
-      'cluster for the answer. So it listens to the wrong acceptors and ignores the real votes.',
+      'A learner asks for the list of acceptors. A delayed list from an old cluster arrives, and the learner ' +
+      'wrongly trusts it. So the learner ignores the votes of the real acceptors.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'An acceptor is left over from an old cluster, and still has its old votes on disk. A proposer wrongly adds ' +
-      'this acceptor to a new cluster. An old vote can then replace a value that the new cluster has chosen.',
+      'Proposers maintain the list of acceptors. Here, a proposer adds an acceptor that still has votes from an old ' +
+      'cluster. An old vote can then replace a value that the new cluster has chosen.',
     known: null,
   },
   'forgets-table-in-force': {
@@ -352,16 +351,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'A cluster is set up from scratch, but a proposer of the old cluster is still running. An acceptor wrongly ' +
-      'gives it a promise. The proposer has an outdated list of acceptors, so it may not hear that a value was ' +
-      'chosen. It can then overwrite that value.',
+      'Acceptors must ignore a proposer that is left over from an old cluster. Here, they give it promises. So the ' +
+      'old proposer can overwrite a value that the new cluster has chosen.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Acceptors tell a new leader that a slot is decided, so the leader skips that slot. But they have saved only ' +
-      'their votes to disk, not the decision. If they restart, nobody can tell the learners which value won.',
+      'Acceptors report a slot as decided before they save the decision to disk. So a new leader skips that slot. ' +
+      'If the acceptors then restart, they forget the decision, and the learners may never get the value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -374,15 +372,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer must pick a ballot above all those that the acceptors report. Here, it ignores the ' +
-      'report of a newly added acceptor. So it may reuse a ballot from before its restart.',
+      'A restarted proposer asks the acceptors which ballots were already used. It wrongly ignores the answer of a ' +
+      'newly added acceptor. So it may use the same ballot twice.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'A vote contains a hash of the value, not the value itself. A learner does not check this hash, so it ' +
-      'counts votes for one value as votes for another.',
+      'Values and votes reach a learner in separate messages. The learner does not check which value a vote is for. ' +
+      'So it may count votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {

@@ -134,7 +134,8 @@ const commandPatterns: readonly CommandPattern[] = [
   ],
   [
     /^copy (\S+)->(\S+) (.+)$/,
-    (from, to, message) => `${messageWords(from, to, message)} is still held back, but a copy arrives.`,
+    (from, to, message) =>
+      `${messageWords(from, to, message)} is duplicated. The copy arrives, and the original is still held back.`,
   ],
 ];
 

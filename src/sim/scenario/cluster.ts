@@ -227,8 +227,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  'expected replicas=N, joiners=N or clients=N. The log also has the settings window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, skip-slot=SLOT and quorums=N+N (the sizes for phase 1 and phase 2)`;
+  'expected replicas=N, joiners=N, clients=N, window=N, batch=N, snapshot-every=N, ' +
+  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=N+N (the sizes for phase 1 and phase 2)`;
 
 type LogClusterOptions = {
   replicas: number;

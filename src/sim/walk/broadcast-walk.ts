@@ -67,10 +67,10 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `, but its choice can reach ${receivers}` : '';
+    const reached = isToFew ? `, but ${receivers} can receive the list` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
-    walk.stepDescriptions.push(`${cutOff}${start}${node.name} tries to choose which acceptors may vote${reached}`);
+    walk.stepDescriptions.push(`${cutOff}${start}${node.name} tries to set up a list of acceptors${reached}`);
   }
 }
 
@@ -389,8 +389,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} looks for acceptors. ` +
-      `At first it reaches only ${behind.name}, which still has the old list`,
+    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} asks for the list of acceptors. ` +
+      `At first only ${behind.name} can answer, and its list is out of date`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');

@@ -63,15 +63,17 @@ export const operationOf = (leader: number, sequence: number): string =>
 export const commandOf = (leader: number, sequence: number): string =>
   formatCommand({ session: leader + 1, sequence, acknowledgedUpTo: 0, operation: operationOf(leader, sequence) });
 
-/** Example: "5 replicas, of which 2 may lead. Ballots go up to round 1. Each run has at most 1 slot, ...". */
+/** Example: "5 replicas, of which 2 may lead. Ballots go up to round 1. Each run has no crashes and ...". */
 export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, crashes }: LogBounds): string {
   const atMost = (count: number, noun: string, nouns = `${noun}s`): string =>
     count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
   return [
     `${formatQuantity(replicas, 'replica')}, of which ${leaders} may lead`,
     `Ballots go up to round ${rounds}`,
-    `Each run has ${atMost(slots, 'slot')}, ${atMost(crashes, 'crash', 'crashes')}, ` +
-      `and ${atMost(catchUps, 'request')} for missed decisions`,
+    `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
+    catchUps === 0
+      ? 'A replica that misses a decision never asks for it'
+      : `Replicas may ask each other for missed decisions ${catchUps === 1 ? 'once' : `${catchUps} times`} per run`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }
