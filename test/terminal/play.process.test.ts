@@ -81,7 +81,7 @@ test('ctrl-c quits at once, even with unsaved moves and an open question', async
   terminal.press('\r');
   await terminal.until(/Ann picks ballot 1\.Ann/);
   terminal.press('q');
-  await terminal.until(/not saved\. Quit\?/);
+  await terminal.until(/Quit without saving your moves\?/);
   terminal.press('\u0003');
   expect(await terminal.exited).toBe(130);
   expectRestored(terminal);

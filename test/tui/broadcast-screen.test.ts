@@ -93,8 +93,12 @@ function pageText(selected: typeof c1, feed = whole): string {
 
 describe('the page of a node', () => {
   test('shows the details of its role', () => {
-    expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 are confirmed as decided/);
-    expect(pageText(p1)).toMatch(/leader +(yes|no; the acceptors follow another proposer)\nballot +\d+\.p\d/);
+    expect(pageText(c1)).toMatch(
+      /submitted +100 values\nacknowledged +100 values, which the client knows to be decided/,
+    );
+    expect(pageText(p1)).toMatch(
+      /leader +(yes|not this node: the acceptors follow another proposer)\nballot +\d+\.p\d/,
+    );
     expect(pageText(a1)).toMatch(
       /voting +this acceptor is a member, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
     );

@@ -110,10 +110,8 @@ test('properties that the trace level cannot show are listed as not checked', ()
     const page = currentPage(press(stateAt(160, 48), factsOf(feed), 'i').state, factsOf(feed));
     return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
   };
-  expect(pageAt('steps')).toMatch(/not checked +the property bank-total\. Some properties can be checked only if/);
-  expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.*\. Others need a more detailed recording/,
-  );
+  expect(pageAt('steps')).toMatch(/not checked +bank-total \(only for the application "bank"\)/);
+  expect(pageAt('decisions')).toMatch(/^ +safe [\s\S]*not checked +.*linearizability.*\. This run records too little/);
   expect(pageAt('counters')).toMatch(
     /^ +not checked [\s\S]*checked +nothing was checked\. With the setting trace=counters, the run records too little/,
   );

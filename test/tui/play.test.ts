@@ -203,7 +203,7 @@ describe('leaving and asking', () => {
   test('q asks only if moves are unsaved; No is the default; ctrl-c always quits', () => {
     expect(walking().press('  q').outside).toEqual([{ type: 'quit', code: 0 }]);
     const hand = freely('crash Ben').press('q');
-    expect(hand.rows().at(-1)).toBe(' y/N  Your moves are not saved. Quit? (ctrl-s saves)');
+    expect(hand.rows().at(-1)).toBe(' y/N  Quit without saving your moves? (ctrl-s saves)');
     expect(hand.press('\r').outside).toEqual([]);
     expect(hand.press('qy').outside).toEqual([{ type: 'quit', code: 0 }]);
     expect(walking().press('P\u001b').outside).toEqual([{ type: 'leave' }]);

@@ -101,8 +101,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} is cut off from the other members. It can get missed decisions only from ` +
-      `${processNamesOf(strangers)}, which still ${strangers.length === 1 ? 'has' : 'have'} the old log`,
+    `${behind.name} is cut off from the other members and tries to catch up on the new log. It can reach only ` +
+      `${processNamesOf(strangers)}, whose decisions belong to the old log and must not be copied`,
   );
   return true;
 }
@@ -146,8 +146,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   walk.deliverAll();
   walk.stepDescriptions.push(
     `the leader ${node.name} is cut off, and ${next.name} takes over. ` +
-      `Then ${reader.name} sends a read to ${node.name}. ` +
-      `Now ${node.name} receives late replies to an old heartbeat. It must not conclude that it still leads`,
+      `The client ${reader.name} sends a read to ${node.name}. ` +
+      `Replies to an old heartbeat arrive late, and must not convince ${node.name} that it still leads`,
   );
   return true;
 }

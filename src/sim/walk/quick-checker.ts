@@ -160,8 +160,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `the command in slot ${floor - 1} was completed. A read that began afterwards missed this command, ` +
-          `because the read saw only the slots below ${effect.index}`;
+          `a read missed the command in slot ${floor - 1}, although that command was answered before the read began. ` +
+          `The read saw nothing from slot ${effect.index} on`;
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {
@@ -254,7 +254,9 @@ export class QuickChecker {
       const chosen = slot < decided ? this.#slots.get(slot)?.chosenProposal : null;
       if (chosen && chosen.value !== value) {
         return {
-          text: `the leader of ballot ${this.#ballotText(ballot)} reports its value as decided, but another was chosen`,
+          text:
+            `the leader of ballot ${this.#ballotText(ballot)} announces that the value it proposed was chosen. ` +
+            'In fact, a different value was chosen',
           slot,
         };
       }

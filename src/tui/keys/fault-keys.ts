@@ -99,7 +99,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' Key "d" still works; the new key is "2".'),
+        effect: releaseChosenMessage('duplicate', ' The usual key to duplicate is now "2".'),
         whyUnavailable: mayReleaseMessages,
       },
       {

@@ -134,13 +134,13 @@ export const filterKeys: readonly KeySection[] = [
       },
       {
         keys: 'n',
-        label: 'find the next older match',
+        label: 'search again, towards older lines',
         effect: findNextMatch(-1),
         whyUnavailable: mayFindNextMatch,
       },
       {
         keys: 'N',
-        label: 'find the next newer match',
+        label: 'search again, towards newer lines',
         effect: findNextMatch(1),
         whyUnavailable: mayFindNextMatch,
       },

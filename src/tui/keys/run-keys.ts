@@ -276,7 +276,7 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   if (isLost) {
     const deed = `${what.charAt(0).toUpperCase()}${what.slice(1)}`;
     return {
-      state: askQuestion(state, `Your moves are not saved. ${deed}? (ctrl-s saves)`, [command]),
+      state: askQuestion(state, `${deed} without saving your moves? (ctrl-s saves)`, [command]),
       commands: [],
     };
   }

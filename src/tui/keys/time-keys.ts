@@ -57,7 +57,7 @@ const mayBranch: Permission = (state, facts) => {
   const refusal = maySeek(state, facts);
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
-    return 'Only a simulation can continue from the past. To get one, select a preset on the home screen and press s.';
+    return 'Only a simulation can continue from the past. On the home screen, press s to simulate a preset.';
   return state.atEvent === null
     ? 'First go back to an earlier event with the Left or "{" key. Then press A to try something else from there.'
     : null;
@@ -318,9 +318,9 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
   if (events.total - events.discarded > searchedEventsMax) {
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
-    const reason = `No slot, ballot, leader, crash or fault matches "${text}".`;
     return requestRejected(
-      `${reason} This run is so long that only its first events are searched for text. Try a time such as 2.0s.`,
+      `Found no match for "${text}", but this run is too long to search in full. ` +
+        'Try a time such as 2.0s, or a slot, ballot, leader, crash or fault.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

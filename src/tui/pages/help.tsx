@@ -123,8 +123,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'before Paxos starts, the nodes elect one node to assign the roles. They pass around "tokens", messages ' +
-      'that each name a candidate. This node has sent a token that names node 10',
+      'the node has passed on a message that names node 10 as a candidate. ' +
+      'This is part of the ring election, which is explained under "E"',
   },
   { keys: 'asks 55', text: 'the client asks for the value 55 to be decided' },
   { keys: 'safe', text: 'no property was violated so far' },
@@ -139,22 +139,22 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'top',
     text:
-      'in an atomic broadcast, this column shows the next free slot of an acceptor. "42" means that its highest ' +
-      'used slot is 41',
+      'in an atomic broadcast, this column shows where an acceptor\'s unused slots begin. "42" means that all slots ' +
+      'from 42 on are unused',
   },
   {
     keys: 'same order',
-    text: 'in an atomic broadcast, this check passes if all learners print the same values in the same order',
+    text: 'a check of an atomic broadcast: all learners must print the same values in the same order',
   },
   {
     keys: 'only proposed',
     text:
-      'in an atomic broadcast, this check passes if every printed value came from a client, and no learner printed ' +
-      'a value twice',
+      'a check of an atomic broadcast: learners may print only values that clients proposed, and only once for each ' +
+      'proposal',
   },
   {
     keys: 'all learned',
-    text: 'in an atomic broadcast, this check passes if every live learner has printed every proposed value',
+    text: 'a check of an atomic broadcast: every live learner must print every proposed value',
   },
 ];
 
@@ -190,7 +190,9 @@ const commandWordHelp: readonly HelpLine[] = [
 const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
-    text: "Amy's ballot in round 1. If the Friends table lists Amy above Ben, then 1.Amy < 1.Ben < 2.Amy",
+    text:
+      "Amy's ballot in round 1. A later round makes a higher ballot. Within a round, the friend who comes " +
+      'later in the Friends table has the higher ballot',
   },
   { keys: 'promised', text: 'the friend rejects all ballots below this one, even after a crash' },
   { keys: 'accepted', text: 'the last proposal that the friend voted for; the friend includes it in every promise' },

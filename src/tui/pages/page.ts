@@ -99,9 +99,13 @@ export function runPage(state: State, facts: RunFacts): Page {
 function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { preset } }: RunFacts): Page['rows'] {
   if (notChecked.length === 0) return [];
   const level = preset?.trace ?? 'steps';
+  const names = notChecked.map((name) => (name === 'bank-total' ? `${name} (only for the application "bank")` : name));
   const why =
-    'Some properties can be checked only if the replicas run a certain application.' +
-    (level === 'steps' ? '' : ' Others need a more detailed recording. To get one, start with --set trace=steps.');
+    level !== 'steps'
+      ? '. This run records too little. To check more, start it with --set trace=steps.'
+      : notChecked.some((name) => name !== 'bank-total')
+        ? ". The checker does not have the code of this run's application."
+        : '';
   return [
     pageRow(
       'checked',
@@ -109,10 +113,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
         ? `nothing was checked. With the setting trace=${level}, the run records too little`
         : checked.join(', '),
     ),
-    pageRow(
-      'not checked',
-      `the ${notChecked.length === 1 ? 'property' : 'properties'} ${notChecked.join(', ')}. ${why}`,
-    ),
+    pageRow('not checked', `${names.join(', ')}${why}`),
   ];
 }
 
@@ -225,7 +226,7 @@ function expandedLinePage(facts: RunFacts): Page {
       ...explanation.map((text, index) => pageRow(index === 0 ? 'that is' : '', text)),
       pageRow('', ''),
       pageRow('Enter', 'shows the run as it was at this event'),
-      pageRow('Up, Down', 'switch this page to the previous or next line'),
+      pageRow('Up, Down', 'show the details of the previous or next line'),
     ],
   };
 }

@@ -154,10 +154,7 @@ function clientRows({
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
-    pageRow(
-      'acknowledged',
-      `${formatThousands(answeredOperations)} are confirmed as decided, so every learner will print them`,
-    ),
+    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')}, which the client knows to be decided`),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
 }
@@ -184,7 +181,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
     idle: 'no, and it does not know who leads',
     scouting: 'not yet: it is asking for promises (phase 1)',
     leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
-    following: 'no; the acceptors follow another proposer',
+    following: 'not this node: the acceptors follow another proposer',
   };
   return [
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),

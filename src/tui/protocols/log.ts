@@ -190,7 +190,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
     idle: 'no, and it does not know who leads',
     scouting: 'not yet: it is asking for promises (phase 1)',
     leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
-    following: 'no: it follows',
+    following: 'not this node: it follows another replica',
   };
   return [
     pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),

@@ -128,9 +128,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: only Amy and Ben have accepted Alien. It is chosen, but nobody knows it. Cal wants Casablanca. ' +
-      'Select him (press 1, then G) and let him propose (p, then Enter). Deliver messages until he has a majority of ' +
-      'promises. Which film must he propose?',
+      'We rewind: Amy and Ben have accepted Alien, so it is chosen. Nobody knows that, and Cal wants Casablanca. ' +
+      'Press 1 and then G to select Cal. Press p and then Enter to let him propose. Deliver messages until he has ' +
+      'two promises. Which film must he propose?',
     explanation:
       'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
       'Alien. That is what phase 1 is for: what is chosen stays chosen.',
@@ -141,8 +141,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal (press 1, ' +
-      'then G) and let him propose (p, then Enter). Let only Amy and Ben promise. Which film must Cal propose?',
+      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Press 1 and then G to ' +
+      'select Cal. Press p and then Enter to let him propose. Deliver his prepare only to Amy and Ben, and deliver ' +
+      'their promises. Which film must Cal propose?',
     explanation:
       'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
       'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
@@ -165,8 +166,9 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'Here the friends skip phase 1: nobody asks for promises. Alien is already chosen. Select Cal (press 1, ' +
-      'then G), let him propose (p, then Enter) and deliver his accept messages. What becomes of Alien?',
+      'Here the friends skip phase 1: nobody asks for promises. The film Alien is already chosen. Press 1 and then ' +
+      'G to select Cal. Press p and then Enter to let him propose. Deliver his accept messages. Is Alien still the ' +
+      'only chosen film?',
     explanation:
       'Two films are chosen, and the friends go to different cinemas. Cal never heard about Alien, since he ' +
       'asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
@@ -210,8 +212,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      "Amy is in phase 2, but Cal's prepare is on its way. Deliver Cal's prepare to Ben (select it with j or k), " +
-      "then Amy's accept. How does Ben answer Amy, and what will she do?",
+      "Amy is in phase 2, but Cal has started phase 1. Two messages are on their way to Ben. First deliver Cal's " +
+      "prepare message, and then deliver Amy's accept message. Use j or k to select each one. How does Ben answer " +
+      'Amy, and what will she do?',
     explanation:
       "Ben rejects Amy's ballot, because Cal's is higher. Amy retries with an even higher ballot, and then Cal is " +
       'rejected. This can go on for ever, so real systems wait a random time or elect a leader. Try the challenge ' +
@@ -247,8 +250,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'The same cluster again. Kill two of the three acceptors (j selects the next one, X kills it). Then press d to ' +
-      'start a new instance of Paxos. Is a value decided, and is anything wrong?',
+      'The cluster has started afresh. This time, kill two of the three acceptors. Press j to select one and X to ' +
+      'kill it. Then press d to start a new instance of Paxos. Can Paxos still decide a value?',
     explanation:
       'Nothing is decided, and the header says why: one of three is not a majority. Paxos waits rather than decide ' +
       'wrongly. Press r to restart a dead acceptor, and a value will be decided.',
@@ -370,9 +373,9 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'This Paxos has one of three bugs. 1: promises are lost in a crash. 2: a promise omits what was accepted. 3: ' +
-      'friends accept ballots that they promised to reject. Play until you know which, then type :answer and the ' +
-      'number.',
+      'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
+      'promises. Bug 3 lets friends accept ballots that they promised to reject. Play until you know the bug. Then ' +
+      'type its number after ":answer".',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -400,8 +403,8 @@ export const challenges: readonly TourStep[] = [
       if (playState === null) return null;
       if (playState.chosenValues.length > 0) return 'A film is chosen: the duel is over. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'You started a new ballot by hand (n). In a duel, a proposer retries only after it is rejected. Press u ' +
-            'to undo it.'
+        ? 'You started a new ballot by hand, with the key n. In this challenge, a proposer may retry only after a ' +
+            'rejection. Press u to undo that move.'
         : null;
     },
     fewestCommands: 40,
@@ -449,9 +452,8 @@ export const logTourSteps: readonly TourStep[] = [
       'it forgot its promises. To let r2 vote again, remove it from the cluster and add it back. Type ":members ' +
       'remove r2 add r2".',
     explanation:
-      'Now r2 votes again, but only from a certain slot on. All replicas agree on that slot, because your change is ' +
-      'a command in the log. The promises that r2 made with its old disk count only in earlier slots, so r2 cannot ' +
-      'break them.',
+      'Now r2 votes again, but only in new slots. Its forgotten promises were for the old slots, where it no longer ' +
+      'votes. Your change is a command in the log, so all replicas agree where the new slots begin.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
@@ -461,8 +463,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Two clients submit a hundred lines each, and 10% of the datagrams are lost. Press p and submit your own ' +
       'line. Do both learners print it, and at the same position?',
     explanation:
-      'Yes. Paxos assigns each line to a slot, and learners print all slots in order. A learner that misses a slot ' +
-      'asks the acceptors for it. This is an atomic broadcast.',
+      'Yes. All learners print the same lines in the same order, which is called atomic broadcast. Paxos puts each ' +
+      'line in a slot, and learners print slot by slot. A learner that misses a slot asks the acceptors for it.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

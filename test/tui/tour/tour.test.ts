@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /retries only after it is rejected\. Press u to undo it/,
+      /may retry only after a rejection\. Press u to undo that move/,
     ],
   },
 };
