@@ -114,7 +114,7 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
 /** Says which output of the live learners is missing. Returns null if the expectation `learned` is fulfilled. */
 export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
-  if (learnedValues === null) return 'this cluster is not an atomic broadcast';
+  if (learnedValues === null) return 'this cluster runs no atomic broadcast, so nothing was learned';
   const nodes = [...view.nodes.values()];
   // We do not wait for a client without planned values, since it submits only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>

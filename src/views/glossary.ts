@@ -270,8 +270,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'incarnation',
     text:
-      "A node's start number: 1 at its first start, and one more after each restart. Messages carry it, so that " +
-      'nobody mistakes an old answer for a new one.',
+      "A node's start number: 1 at its first start, and one more after each restart. Each message carries " +
+      "its sender's number, which shows whether it was sent before or after a restart.",
     screenLocation: 'page of a node (press Enter)',
     runWords: 'an acceptor crashes and restarts',
   },

@@ -64,7 +64,8 @@ function blockedReasonWords(
   if (nodes.length === 0) return 'completes the membership change';
   if (leaving.length === 0)
     return `waits for ${names} to catch up: a membership change is done only when enough members have the whole log`;
-  return `waits for ${names} to catch up with the log; until then, ${leaving.map(label).join(', ')} must keep running`;
+  const removed = leaving.map(label).join(', ');
+  return `waits for ${names} to catch up with the log; the change removes ${removed}, which must run until then`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {

@@ -254,10 +254,10 @@ const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason,
   'other cluster': 'the sender belongs to another cluster',
   'other configuration': 'the sender was started with other settings for the cluster',
   'unknown sender': 'the sender is not a known node of this cluster',
-  'not for this disk': 'it is meant for another node. A node that has lost its disk counts as a new node',
+  'not for this disk': 'it is addressed to another node, or to a disk that this node no longer has',
   'not the disk of that seat': 'the sending node lost its disk and may have forgotten what it promised',
   'other key': "it is not signed with this cluster's key",
-  'earlier start': 'it is out of date, because the sender did not know yet that this node had restarted',
+  'earlier start': 'this node has restarted, and the datagram is addressed to its old process',
   repeated: 'it is a copy of an earlier datagram',
 };
 

@@ -41,7 +41,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3, or a number with a disk id, such as $3',
+    'cannot add $1: expected a node number below $2, such as 3. ' +
+      'You may also say which disk the node must have, as in $3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
@@ -136,7 +137,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^this cluster hosts no programs$/,
-    'this cluster runs single-decree Paxos, and the message belongs to a user program (see paxos-tui host)',
+    'only programs started by paxos-tui host use such messages, but this cluster runs single-decree Paxos',
   ],
   [
     /^(\S+): this cluster has no log$/,
@@ -145,7 +146,10 @@ const ignoredReasons: readonly Rewording[] = [
   [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
-  [/^the log of another run of this cluster$/, 'the sender has a different log, from another run of this cluster'],
+  [
+    /^the log of another run of this cluster$/,
+    'the cluster was restarted from scratch, and one of the two replicas still has the old replicated log',
+  ],
   [
     /^the snapshot of the slots below (\d+) does not match its digest$/,
     'the snapshot of the slots below $1 arrived damaged (its checksum is wrong)',
@@ -165,8 +169,8 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'the request to join went to replica $1, which is not a member of the cluster. ' +
-      'Start one of the members. If no member is left, stop all replicas to begin a new log',
+    'this replica asked replica $1 to let it join, but only a member of the cluster can do that. ' +
+      'Start a replica that is a member. If no member is left, stop all replicas to begin a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,

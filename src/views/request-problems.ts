@@ -155,7 +155,7 @@ export function problemOfLoad(configuration: ClusterLayout, { client, workload }
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
   if (workload?.type === 'load' && workload.outstanding < 1)
-    return 'to generate load, a client must send at least one operation at a time';
+    return 'to generate load, set the number of pending operations per client to 1 or more';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 

@@ -139,7 +139,7 @@ describe('an invalid fault command has an error message', () => {
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],
     [
       'crash a3 torn accept 0',
-      'Expected a number (1 for the next message of this type, 2 for the one after), found "0".',
+      'Expected a positive number, found "0". For example, "accept 2" means the 2nd accept message from now.',
     ],
     ['lie', 'Which node? Write "lie p0".'],
     ['lie a3 a4', '"a4" is not understood.'],

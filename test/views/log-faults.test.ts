@@ -22,7 +22,7 @@ describe('faults that the user sets', () => {
   });
 
   test.each([
-    ['before-persist', 'a2 will crash before any disk write for the 2nd prepare message from now'],
+    ['before-persist', 'a2 will crash on receiving the 2nd prepare message from now, before any write'],
     ['torn-persist', 'a2 will crash halfway through the disk write for the 2nd prepare message from now'],
     ['after-persist', 'a2 will crash at the 2nd prepare message from now, after writing to disk but before replying'],
     ['before-send', 'a2 will crash before it sends the 2nd prepare message from now'],

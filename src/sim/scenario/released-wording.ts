@@ -63,7 +63,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /does not answer the change until the log is at (.+)$/,
     'waits for $1 to catch up: a membership change is done only when enough members have the whole log',
   ],
-  [/keeps (.+) until the log is at (.+)$/, 'waits for $2 to catch up with the log; until then, $1 must keep running'],
+  [
+    /keeps (.+) until the log is at (.+)$/,
+    'waits for $2 to catch up with the log; the change removes $1, which must run until then',
+  ],
 
   // Verdicts and obstacles:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],

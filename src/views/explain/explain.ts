@@ -142,7 +142,7 @@ function refusalText({ reason }: RefusedDatagramRecord, from: string, self: stri
   if (reason === 'not the disk of that seat')
     return `${from}'s disk was lost, along with all earlier promises, so ${from} may no longer vote or propose`;
   if (reason !== 'not for this disk') return reason;
-  return `it is meant for the old ${self}, whose disk was lost. With a new disk, ${self} counts as a different node`;
+  return `${self} has a new disk, and the message is addressed to the disk that was lost`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {

@@ -44,7 +44,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} has lost the disk, and no longer proposes. Otherwise ${self} might reuse an old ballot.`];
+    return [`${self} has lost the disk, and cannot tell which ballots are still unused. So ${self} must not propose.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
@@ -95,7 +95,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'request-due':
     case 'request-retry':
       return hasEffect(step.record, 'failover')
-        ? [`${self} gets no answer from the proposer, and asks another one.`]
+        ? [`${self} asked a proposer to propose a value, but got no answer. So ${self} asks another proposer.`]
         : [
             `${self} got no answer, and asks again.`,
             ...(persistsRecord(step.record, 'round') ? explainNewBallot(step) : []),
@@ -153,8 +153,8 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks what was decided, but ${self} does not know. So the answer is only ${self}'s last vote, ` +
-        'which is not a decision.',
+      `${who} asks what was decided, but ${self} does not know. ` +
+        `${self} has voted, though, and tells ${who} about that vote. A vote is not yet a decision.`,
       ...inquiry,
     ];
   }
@@ -203,7 +203,7 @@ function durableStateTexts(
   { ballotText }: Naming,
 ): string[] {
   return [
-    ...(promisedBallot === null ? [] : [`the promise of ${ballotText(promisedBallot)}`]),
+    ...(promisedBallot === null ? [] : [`the promise for ballot ${ballotText(promisedBallot)}`]),
     ...(acceptedProposal === null
       ? []
       : [`the vote for ${acceptedProposal.value} in ${ballotText(acceptedProposal.ballot)}`]),

@@ -23,7 +23,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   const self = step.label(record.node);
   const sender = step.label(from);
   const tally = statusBefore.progressByProposer.get(record.node);
-  const bound = `${sender} must still keep the promise.`;
+  const bound = `Even so, ${sender} must go on rejecting ballots below ${step.ballotText(ballot)}.`;
   if (tally === undefined) return [`${self} has no ballot in progress: this promise does not count.`];
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
@@ -32,15 +32,15 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     ];
   }
   if (tally.phase === 'backing off') {
-    return [`${self} gave up ${step.ballotText(ballot)} before this promise came. ${bound}`];
+    return [`${sender}'s promise comes too late: ${self} has given up that ballot. ${bound}`];
   }
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over') return [`${self} already knows what is chosen, and ignores this promise. ${bound}`];
-    const ignores = `${self} has a quorum and is already in phase 2. So ${self} ignores ${sender}'s promise`;
-    if (accepted === null) return [`${ignores}. ${bound}`];
+    const late = `${sender}'s promise comes too late: ${self} already has a quorum and is in phase 2.`;
+    if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
-    const safe = ` That is safe: if a lower ballot chose ${value}, the quorum has reported ${value} too.`;
-    return [`${ignores}, which reports a vote for ${value}.${statusBefore.isPaxosIntact ? safe : ''}`];
+    const safe = ` That is safe: if this vote helped to choose ${value}, ${self} is already proposing ${value}.`;
+    return [`${late} So ${self} ignores ${sender}'s vote for ${value}.${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
     return [`${self} has counted ${sender}'s promise already: each acceptor counts only once.`];
@@ -63,9 +63,9 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof = `No promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
-    const why = ` ${self} started this ballot only to find out whether a value was chosen. ${proof}.`;
-    return [`${self} has a quorum, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
+    const proof = `Nobody in the quorum has voted, so no ballot below ${step.ballotText(ballot)} has chosen one`;
+    const why = ` ${self} only wanted to find out whether a value was chosen. ${proof}.`;
+    return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
   const count =
@@ -78,7 +78,7 @@ function explainPromiseCount(
   return [count, `${what}. Unless another promise reports a higher ballot, ${self} must propose ${proposal.value}.`];
 }
 
-function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises }: BallotProgress): string[] {
+function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises, ballot }: BallotProgress): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
@@ -88,12 +88,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises 
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none =
-        promisedBy.length === 1
-          ? 'This acceptor has accepted nothing, and now rejects lower ballots.'
-          : 'These acceptors have accepted nothing, and now reject lower ballots.';
+      const none = `This quorum has accepted nothing, and now rejects all ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      return [quorum, `${none} So no lower ballot can choose a value. ${self} may propose any value${picks}.`];
+      return [quorum, `${none} So those ballots cannot choose a value. ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
@@ -161,9 +158,8 @@ function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, 
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
     return ` A quorum has in fact chosen ${proposal.value}, but ${self} has not received enough votes to know that.`;
-  const other = `${chosenValuesText(statusBefore)} chosen, though ${self} does not know it`;
-  const never = ' This ballot will never get a quorum, because too many acceptors have promised a higher one.';
-  return `${statusBefore.isPaxosIntact ? never : ''} Meanwhile ${other}.`;
+  const never = statusBefore.isPaxosIntact ? ' in a higher ballot, so this ballot will never get a quorum' : '';
+  return ` But ${chosenValuesText(statusBefore)} already chosen${never}. ${self} does not know that yet.`;
 }
 
 export function explainRejected(
@@ -204,8 +200,9 @@ function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): stri
 function explainPreemption(step: StepToExplain, { ballot }: BallotProgress): string {
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
-  const next = 'tries a higher ballot when the back-off timer fires';
-  return `${self} gives up ${name}, and ${next}. Giving up cancels no votes: ${name} may still get a quorum.`;
+  const next = 'will try a higher one when the back-off timer fires';
+  const votes = 'Acceptors keep their votes, so the old ballot may still choose a value.';
+  return `${self} gives up ballot ${name}, and ${next}. ${votes}`;
 }
 
 // Explains what a prepare and an accept mean to an acceptor.

@@ -319,7 +319,7 @@ function upcomingMessageText(name: string, nth: number): string {
 }
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
-  'before-persist': (which) => `before any disk write for ${which}`,
+  'before-persist': (which) => `on receiving ${which}, before any write`,
   'torn-persist': (which) => `halfway through the disk write for ${which}`,
   'after-persist': (which) => `at ${which}, after writing to disk but before replying`,
   'before-send': (which) => `before it sends ${which}`,
@@ -347,7 +347,8 @@ function parsePlannedCrash(
   }
   if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
     return requestRejected(
-      `Expected a number (1 for the next message of this type, 2 for the one after), found "${more ?? nth}".`,
+      `Expected a positive number, found "${more ?? nth}". For example, "accept 2" means the 2nd accept message ` +
+        'from now.',
     );
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

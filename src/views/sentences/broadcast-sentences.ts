@@ -76,7 +76,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `knows that the acceptors are ${names}, and which disk each one uses; a quorum is ${quorums.phase2}`;
+      const text = `knows that the acceptors are ${names}, and that a quorum is ${quorums.phase2} of them`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

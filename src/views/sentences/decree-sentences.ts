@@ -116,7 +116,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
   return debug(
-    `gets the list of proposers, acceptors and learners from ${label(message.leader)}, which won the election`,
+    `is told by the elected leader, ${label(message.leader)}, which nodes are proposers, acceptors and learners`,
   );
 }
 
@@ -128,7 +128,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       return sendSentence(effect, record, context);
     case 'elected':
       return info(
-        `wins election ${effect.election}: its nomination as leader was passed from node to node and has come back`,
+        `wins election ${effect.election}: its nomination as leader went round the ring of nodes and met no higher id`,
       );
     case 'started':
       // Every node receives the same message, so only the leader logs it at level info.
@@ -266,9 +266,9 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `drops ${tokenWords(message.candidate, label)}, ` +
+        `does not pass on ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
-            ? 'since its own id is higher and the highest id wins'
+            ? `since ${label(self)} has a higher id and the highest id wins`
             : 'since it has seen this nomination before'),
       );
     case 'promise':

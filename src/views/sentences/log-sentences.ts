@@ -52,7 +52,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'scout':
       logTracker.forgetMention(`${node} read waits`);
       return info(
-        `prepares ${ballotText(effect.ballot)}: asks for promises for all slots from ${effect.from} on (phase 1)`,
+        `prepares ballot ${ballotText(effect.ballot)} (phase 1): asks for promises that cover slot ${effect.from} ` +
+          'and all later slots',
       );
     case 'adopted':
       logTracker.forgetMention(`${node} pre-vote`);
@@ -215,7 +216,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', to reach the slot at which the new members take over';
+    const why = logTracker.lacksRule ? '' : ', because the membership change takes effect only in a later slot';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {

@@ -125,7 +125,8 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
   const length =
     leaveRatio === 0 ? 'never ends' : `lasts about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
-  const loss = lossRatio === 1 ? '' : `; it loses only ${formatRatio(lossRatio)} of its messages`;
+  const during = leaveRatio === 0 ? 'the messages' : 'them';
+  const loss = lossRatio === 1 ? '' : ` and loses ${formatRatio(lossRatio)} of ${during}`;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
     `(any message starts a burst with a chance of ${formatRatio(enterRatio)}, and a burst ${length}${loss})`

@@ -31,7 +31,7 @@ test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
     /^p\d picks a1, a2, a3 as the acceptors of this run, and asks them to store this list$/,
-    /^p\d prepares \d+\.p\d: asks for promises for all slots from 0 on \(phase 1\)$/,
+    /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
     new RegExp(
       /^p\d leads with ballot \d+\.p\d from slot 0 on, with promises from a\d(, a\d)? and a\d; /.source +
