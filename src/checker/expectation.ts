@@ -126,7 +126,7 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided, but the preset expects this to last for ${secondsText(withinMs)}`,
+      text: `nothing is decided so far; the preset expects no decision for ${secondsText(withinMs)}`,
     };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
 }

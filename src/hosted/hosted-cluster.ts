@@ -84,7 +84,7 @@ function handleRequest<Node extends ProgramNode>(
   const { run, network, preset, programs } = options;
   if (run.isClosed) return requestRejected('the run has ended');
   if (isNodeFault(request))
-    return requestRejected('this fault works only on built-in nodes: kill or pause the hosted program instead');
+    return requestRejected('this fault cannot be injected into your own program. You can kill or pause the program');
   switch (request.type) {
     case 'kill':
     case 'stop':
@@ -114,7 +114,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('you cannot start the next decree here: that works only with the built-in Paxos');
+      return requestRejected('paxos-tui cannot make your own programs start a new decree (an instance of Paxos)');
   }
 }
 

@@ -33,8 +33,8 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Size limit for a message with several batch texts (accept, promise, decisions). A text's size is its
- * `batchLengthOnWire`. Within this limit the message fits in one datagram, whatever characters it contains.
+ * Limits the total `batchLengthOnWire` of the batches in one accept, promise or decisions message. Within this limit
+ * the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;
 

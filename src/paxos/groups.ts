@@ -1,6 +1,6 @@
 /**
- * The multicast groups of an atomic broadcast, one for each role. Nodes send to a group without knowing who is in it. A
- * node id consists of the role and a number within the role, starting at 1.
+ * The multicast groups of an atomic broadcast, one for each role. Nodes send to a group without knowing who is in it.
+ * Each role numbers its nodes from 1 (a1, a2, p1). A node id combines the role and this number.
  */
 import { type Ballot, type NodeId, nodeId } from './ballot.js';
 

@@ -72,8 +72,7 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   if (half !== undefined)
     return refuse(
       offsetOf(half),
-      'this text has a \\u code between D800 and DFFF, which is only half of a Unicode character. ' +
-        'Add the other half, or type the character instead of its code',
+      'this text has a \\u code that is only half of a character. Type the character instead of its code',
     );
   const [alias] = aliases;
   if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);

@@ -12,8 +12,8 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long an added value takes to become visible on all nodes. The time starts when the value is acknowledged. It
-   * ends when the last stale read (a read that lacks the value) begins. Null if the workload adds no values.
+   * How long an added value takes to become visible on all nodes. It is measured from the acknowledgement to the start
+   * of the last read that lacks the value. Null if the workload adds no values.
    */
   shownByAll: v.nullable(timeDistribution),
 });

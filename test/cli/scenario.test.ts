@@ -71,7 +71,7 @@ describe('a scenario', () => {
     expect(code).toBe(2);
     expect(stdout).toBe(`# ${scenario}\n${right}\n`);
     const [first, second, third] = stderr.split('\n');
-    expect(first).toContain(`paxos-tui: ${bad}:2: unknown command "clutser", expected one of cluster, `);
+    expect(first).toContain(`paxos-tui: ${bad}:2: unknown command "clutser"; did you mean cluster?`);
     expect(second).toMatch(/none\.txt: there is no such file$/);
     expect(third).toMatch(/12 commands, every answer as expected$/);
   });

@@ -185,8 +185,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a lone surrogate',
     'Something',
     '"\\ud800 x"',
-    '2: this text has a \\u code between D800 and DFFF, which is only half of a Unicode character. ' +
-      'Add the other half, or type the character instead of its code',
+    '2: this text has a \\u code that is only half of a character. Type the character instead of its code',
   ],
   ['a tab', '  ports: 21000', '\tports: 21000', '10: this is not valid YAML: Tabs are not allowed as indentation'],
   [

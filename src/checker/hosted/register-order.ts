@@ -35,8 +35,8 @@ type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Guessed orders of two `ValueChain`s: [a, b] means that the chain starting with value `a` comes entirely before the
-   * chain starting with value `b`.
+   * Pairs of `ValueChain`s whose order is guessed. [a, b] means that the chain starting with value `a` comes entirely
+   * before the chain starting with value `b`.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */

@@ -83,8 +83,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * Limits the edges in the dependency graph. A read needs an edge to the next write of its key. If the order of the
- * later writes is unknown, the read gets an edge to each of them, but to no more than this many.
+ * Maximum number of edges from one read in the dependency graph. A read needs an edge to the next write of its key. If
+ * it is unknown which write comes next, the read gets an edge to several candidates.
  */
 const unorderedWritesMax = 8;
 

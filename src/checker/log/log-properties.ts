@@ -277,7 +277,7 @@ export class LogProperties {
     const label = this.violations.label(acceptor.node);
     const text =
       `${label} accepts ${words}, but it is not a member. ` +
-      'Either it never joined the cluster, or its disk was replaced. A node with a new disk must join again';
+      'Either it was never added as a member, or its disk was replaced. A node with a new disk must be added again';
     const first = evidence(
       origin,
       'a node may vote only if the cluster has registered its disk. ' +

@@ -1,4 +1,4 @@
-/** paxos-tui course-kit FOLDER: writes our own solution to the course's assignment. It needs only Node to run. */
+/** paxos-tui course-kit FOLDER: writes our own solution to the course's assignment, which needs only Node. */
 import { chmod, copyFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { exitCodes } from '../exit-codes.js';

@@ -133,8 +133,7 @@ async function gradeSubmission({
         };
       const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
       results.set(test.name, result);
-      if (result.state === 'too busy') printNotice(`  the test "${test.name}" failed: ${result.reason}`);
-      else printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
+      printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
       // A program that does not start in one test will not start in the other tests.
       if (result.state === 'not started') return { name, problem: null, results };
     }

@@ -104,7 +104,7 @@ class TeardownDetector {
 
   finish(isCutShort: boolean): void {
     // The last series of stop requests counts as the shutdown, with two exceptions: the recording is cut short, or the
-    // run went on for more than `heldRecordsMax` records (`#held` is then null).
+    // requests were followed by more than `heldRecordsMax` records (`#held` is then null).
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -8,8 +8,8 @@
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, it leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies to it for an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot stops and follows that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If too few
- *    members are left for an election, it resumes with the old ballot, unless another replica has been elected.
+ * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If it wins
+ *    no pre-vote in time, it resumes with the old ballot, unless another replica has been elected.
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
  * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its

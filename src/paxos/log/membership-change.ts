@@ -77,7 +77,7 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether so many of the new members are silent that waiting for both quorums is pointless. A member counts as silent
+ * Whether the new members that still reply are too few for a phase-1 or phase-2 quorum. A member counts as silent
  * once it has missed more than `missedMax` heartbeats. This margin allows for late replies from distant members.
  */
 function lacksActiveMembers(

@@ -317,7 +317,7 @@ function startWorkOnDecree(node: SingleDecreeNode, decree: Decree, afterMs: numb
   ];
 }
 
-/** Asks for the decisions of earlier decrees, which a node has missed if it learns the election result late. */
+/** Asks for the decisions of earlier decrees. A node that starts late has missed them. */
 function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
   const effects: Effect[] = [];
   for (let earlier = Math.max(0, node.decree - activeDecreesMax + 1); earlier < node.decree; earlier++) {

@@ -58,6 +58,7 @@ import {
   describeDatagram,
   runWithNode,
 } from './scenario-world.js';
+import { didYouMean } from '../../views/nearest.js';
 import { blockedReasonIn, verdictLines } from './verdict.js';
 import { describeRecord, describeSend, formatPersist, formatTimer } from './words.js';
 
@@ -183,8 +184,9 @@ export function playCommand(scenario: ScenarioState, line: string): CommandResul
   }
   const command = Object.hasOwn(scenarioCommands, name) ? scenarioCommands[name] : undefined;
   if (command === undefined) {
+    const names = ['cluster', ...Object.keys(scenarioCommands)];
     return requestRejected(
-      `unknown command "${name}", expected one of cluster, ${Object.keys(scenarioCommands).join(', ')}`,
+      `unknown command "${name}"${didYouMean(name, names) || `, expected one of ${names.join(', ')}`}`,
     );
   }
   if (scenario.cluster === null)

@@ -106,7 +106,7 @@ export class QuickChecker {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
         `a replica reported that it had executed all slots up to slot ${claimed - 1}. ` +
-        `Then it restarted, and no longer had the decision for slot ${applied}`;
+        `After a restart, it had forgotten slot ${applied}`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {

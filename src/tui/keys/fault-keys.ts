@@ -164,7 +164,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. To see the details of the run, press i.';
+  const text = 'There is nothing to undo. This page shows the details of the run (key i).';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Returns the step at which the student resumes each part of the tour (see `tourTracks`): the step opened last, or the
- * one after it if its task is done.
+ * Updates the student's bookmarks, one for each part of the tour (see `tourTracks`). A bookmark is the step that was
+ * opened last. Once that step is done, the bookmark moves to the next step.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;

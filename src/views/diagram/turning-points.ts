@@ -54,7 +54,7 @@ export type TurningPoints = {
 
 export type SavedTurningPoints = {
   readonly turningPoints: readonly TurningPoint[];
-  /** The votes for each decree and ballot, or 'chosen' if a quorum was reached. */
+  /** Each decree's votes, by ballot. Once a decree's value is chosen, its entry is just 'chosen'. */
   readonly votesByDecree: ReadonlyMap<Decree, ReadonlyMap<string, ProposalVoters> | 'chosen'>;
 };
 
@@ -77,7 +77,7 @@ export class TurningPointFold implements TurningPoints {
   /** The configurations of a replicated log, in the order of the slots from which they are active. */
   private configurations: MemberConfiguration[] = [];
   private readonly disks = new Map<NodeId, string>();
-  /** The votes for each decree and ballot, or 'chosen' if a quorum was reached. */
+  /** Each decree's votes, by ballot. Once a decree's value is chosen, its entry is just 'chosen'. */
   private readonly votes = new Map<Decree, Map<string, ProposalVoters> | 'chosen'>();
 
   constructor(private readonly turningPointsMax: number) {}

@@ -157,7 +157,7 @@ function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, 
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
-    return ` A quorum has in fact chosen ${proposal.value}, but ${self} has not received enough votes to know that.`;
+    return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
   const never = statusBefore.isPaxosIntact ? ' in a higher ballot, so this ballot will never get a quorum' : '';
   return ` But ${chosenValuesText(statusBefore)} already chosen${never}. ${self} does not know that yet.`;
 }

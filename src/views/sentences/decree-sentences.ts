@@ -127,9 +127,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(
-        `wins election ${effect.election}: its nomination as leader went round the ring of nodes and met no higher id`,
-      );
+      return info(`wins election ${effect.election}: no node in the ring has a higher id`);
     case 'started':
       // Every node receives the same message, so only the leader logs it at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));

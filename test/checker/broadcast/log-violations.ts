@@ -87,7 +87,7 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       ' for slot 2 in ballot 1.p1, but it is not a member. ' +
-      'Either it never joined the cluster, or its disk was replaced. A node with a new disk must join again',
+      'Either it was never added as a member, or its disk was replaced. A node with a new disk must be added again',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);

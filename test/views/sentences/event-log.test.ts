@@ -104,12 +104,12 @@ describe('the election', () => {
       'p0 nominates itself as leader, and sends the nomination (a "token") to its neighbour p1',
       'p1 does not pass on the nomination of p0 as leader, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: its nomination as leader went round the ring of nodes and met no higher id',
+      'p1 wins election 1: no node in the ring has a higher id',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
       'p0 tells p1 that l5 is nominated as leader; the node with the highest id will win',
-      'p1 wins election 1: its nomination as leader went round the ring of nodes and met no higher id',
+      'p1 wins election 1: no node in the ring has a higher id',
       'p1 gives p0 their roles',
     ]);
   });

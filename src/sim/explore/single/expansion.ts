@@ -65,8 +65,8 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Delivers an envelope to a proposer or learner. The envelope is stored in entry `holder` of the state vector.
-   * `without` is the new value of that entry, once the envelope is no longer in flight.
+   * Delivers an envelope to a proposer or learner. The parameter `holder` is the envelope's index in the state vector.
+   * After the delivery, the vector has the value `without` at this index.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
