@@ -112,7 +112,27 @@ describe('the help', () => {
     expect(helpLines('', 'run', ['guide'])[0]?.text).toBe('Lectures and steps');
   });
 
-  test.each(['home', 'run', 'play'] as const)('lists Enter once among the keys of pages on the %s screen', (screen) => {
+  test('gives each key one meaning in the playground', () => {
+    const labels = keyBindings.map(({ label }) => label);
+    const lines = helpLines('', 'play').filter(({ text }) => labels.includes(text));
+    const keys = lines.flatMap((line) => line.keys.replaceAll('"', '').split(/, | or /));
+    expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
+    expect(lines.find((line) => line.keys === 'ctrl-s, s')?.text).toBe('save your moves as a scenario');
+  });
+
+  test('does not point to the panes and keys of a run in the playground', () => {
+    expect(helpLines('', 'play').filter(({ text }) => /Where to see it|press [d4B]\b/.test(text))).toEqual([]);
+  });
+
+  test.each([
+    ...['history', 'member', 'cas', 'pending', 'throughput', 'latency', 'invoked', 'executed', 'redirect', 'pid'],
+    ...['bootstrap-probe', 'bootstrap-empty', 'atomic broadcast', 'multicast', 'acked', 'acks', 'catching up'],
+    ...['catch-up', 'no receiver', '1 check pending', 'START', 'known', 'elected leader'],
+  ])('has an entry for "%s"', (word) => {
+    expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
+  });
+
+  test.each(['home', 'run'] as const)('lists Enter once among the keys of pages on the %s screen', (screen) => {
     expect(helpLines('pages close', screen).filter(({ keys }) => keys === 'Enter')).toHaveLength(1);
   });
 

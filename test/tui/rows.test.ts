@@ -163,7 +163,7 @@ describe('pages', () => {
   });
 
   test.each([40, 160])('the help cuts no key, term or command at %i columns', (columns) => {
-    const text = helpRows(0, columns, 1_000).join('\n');
+    const text = helpRows(0, columns, 2_000).join('\n');
     expect(text).toContain('all learned');
     expect(text).toContain('accept-respects-promise');
     expect(text).not.toContain('…');

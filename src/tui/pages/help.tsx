@@ -107,6 +107,24 @@ const symbolHelp: readonly HelpLine[] = [
       'the node that was elected to assign the roles: proposer, acceptor or learner. This "ring election" takes ' +
       'place before Paxos starts, and is not part of Paxos',
   },
+  {
+    keys: 'elected leader',
+    text:
+      'the winner of the ring election, marked "E". The event log calls it "leader", but it only assigns the roles. ' +
+      'It is not the leader of Paxos that starts ballots, and may be a learner',
+  },
+  {
+    keys: 'START',
+    text: 'the message with which the winner of the ring election tells all nodes that Paxos can begin',
+  },
+  { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
+  {
+    keys: 'acks',
+    text:
+      'acknowledgements: messages that only confirm that another message arrived. To see them in the list of ' +
+      'messages, type ":level debug"',
+  },
+  { keys: 'no receiver', text: "the message was not delivered, because the receiver's process was down" },
   { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
   { keys: 'z', text: 'the process is paused' },
   { keys: '-', text: 'the process has not started yet: the preset starts it later' },
@@ -130,17 +148,90 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'safe', text: 'no property was violated so far' },
   { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
   ...diagramHelp,
+];
+
+const logWordHelp: readonly HelpLine[] = [
+  { keys: 'member', text: 'the role of a replica that belongs to the cluster and votes, but does not lead' },
+  {
+    keys: 'decided, executed',
+    text:
+      'in a replicated log, these columns show the number of the last such slot, not a count. Slots start at 0, so ' +
+      'they show 3 when the header says "4 slots decided"',
+  },
+  {
+    keys: 'history',
+    text:
+      'this column shows a hash of all commands that the replica has executed. Replicas that executed the same ' +
+      'slots have the same hash',
+  },
+  { keys: 'cas', text: 'compare-and-set: "cas KEY OLD NEW" sets KEY to NEW only if its value is OLD' },
+  { keys: 'invoked', text: 'a client invokes an operation when it first sends it to the cluster' },
+  { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
+  {
+    keys: 'throughput',
+    text: 'the number of operations that are answered per second (or of slots decided, if it says "slots/s")',
+  },
+  {
+    keys: 'latency',
+    text:
+      'the time from sending an operation to its answer. Half of the operations take at most the time "p50", and ' +
+      '99% take at most "p99"',
+  },
+  {
+    keys: 'redirect',
+    text: 'a replica that does not lead tells a client which replica leads, or that it knows no leader',
+  },
+  {
+    keys: 'bootstrap-probe',
+    text:
+      'before it forms a new cluster, the replica with the lowest id asks the others whether a cluster exists ' +
+      'already',
+  },
+  {
+    keys: 'bootstrap-empty',
+    text: 'the answer to a bootstrap-probe from a replica that has an empty disk and knows of no cluster',
+  },
+  { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
+  { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
+];
+
+const broadcastWordHelp: readonly HelpLine[] = [
+  {
+    keys: 'atomic broadcast',
+    text:
+      'clients submit values, and all learners print the same values in the same order. Paxos decides this order, ' +
+      'slot by slot',
+  },
+  {
+    keys: 'multicast',
+    text:
+      'a node sends a message once to a group, such as all acceptors, and the network copies it to each node of the ' +
+      'group. The presets named "multicast" run an atomic broadcast in this way',
+  },
+  {
+    keys: 'acked',
+    text:
+      "in an atomic broadcast, this column shows how many of a client's values the leader has acknowledged as " +
+      'decided',
+  },
   {
     keys: 'known',
     text:
       'in an atomic broadcast, this column shows how many decisions an acceptor knows without a gap. "40" means ' +
-      'slots 0 to 39',
+      'slots 0 to 39. It may be far below the count in the header: an acceptor learns of decisions after the ' +
+      'leader, and the column changes only when the acceptor sends its next status message',
   },
   {
     keys: 'top',
     text:
       'in an atomic broadcast, this column shows where an acceptor\'s unused slots begin. "42" means that all slots ' +
       'from 42 on are unused',
+  },
+  {
+    keys: '1 check pending',
+    text:
+      'one of the three checks below has no result yet, for example because a learner has not printed all values ' +
+      'yet',
   },
   {
     keys: 'same order',
@@ -228,10 +319,13 @@ export function helpLines(
   });
 }
 
-/** The groups of keys that each screen's help lists. They include the keys of views that open from that screen. */
+/**
+ * The groups of keys that each screen's help lists. They include the keys of views that open from that screen. The
+ * playground lists only its own keys, since pages, prompts and the input line give many of them a second meaning.
+ */
 const keyScopesByScreen = {
   home: ['home', 'everywhere', 'help', 'input', 'question'],
-  play: ['play', 'in-flight', 'friends', 'everywhere', 'pages', 'help', 'input', 'question'],
+  play: ['play', 'in-flight', 'friends', 'everywhere'],
   run: ['guide', 'evidence', 'run', 'node', 'pages', 'faults', 'held', 'everywhere', 'help', 'input', 'question'],
 } as const satisfies { readonly [screen: string]: readonly KeyScope[] };
 
@@ -271,7 +365,11 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
-    lines: [...glossary, ...propertyTerms].map((term) => ({ keys: term.word, text: glossaryText(term) })),
+    // The places that the glossary names are those of a run. The playground has other panes and keys.
+    lines: [...glossary, ...propertyTerms].map((term) => ({
+      keys: term.word,
+      text: screen === 'play' ? term.text : glossaryText(term),
+    })),
   };
   if (screen === 'play') return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms];
   return [
@@ -282,6 +380,8 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
     },
     { heading: 'Words that you can use in commands', lines: commandWordHelp },
     { heading: 'Marks and words', lines: symbolHelp },
+    { heading: 'Words of a replicated log', lines: logWordHelp },
+    { heading: 'Words of an atomic broadcast', lines: broadcastWordHelp },
   ];
 }
 
