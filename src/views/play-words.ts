@@ -39,7 +39,7 @@ export function timerActionText(words: string): string {
     case 'learn-query':
       return 'ask everyone for the decision';
     case 'request-retry':
-      return 'ask the proposer again';
+      return 'submit the value again';
     case 'decision-resend':
       return 'send the decision to those who did not acknowledge it';
     default:

@@ -77,6 +77,9 @@ type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly s
 const messageWords = (from = '', to = '', words = ''): string =>
   `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} to ${to}`;
 
+/** Quotes a message whose type would read as an adjective, as in `Amy's message "accepted 1.Amy"`. */
+const messageAsNoun = (words = ''): string => (/^(?:accepted|rejected)\b/.test(words) ? `message "${words}"` : words);
+
 /** The commands of scenarios, with a sentence for each. The first pattern that matches is used. */
 const commandPatterns: readonly CommandPattern[] = [
   [/^cluster friends=(\S+).*$/, (friends = '') => `${formatList(friends.split(','))} begin.`],
@@ -91,8 +94,8 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^deliver all (\S+)(.*)$/, (type, link = '') => `All ${type} messages${linkWords(link)} arrive.`],
   [/^drop all((?: (?:from|to)=\S+)*)$/, (link = '') => `All messages${linkWords(link) || ' in flight'} are lost.`],
   [/^drop all (\S+)(.*)$/, (type, link = '') => `All ${type} messages${linkWords(link)} are lost.`],
-  [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node}'s own ${message} arrives.`],
-  [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives ${from}'s ${message}.`],
+  [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node}'s own ${messageAsNoun(message)} arrives.`],
+  [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives ${from}'s ${messageAsNoun(message)}.`],
   [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],
   [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
   [/^wait ([\d.]+)s$/, (seconds) => `${seconds} s pass.`],

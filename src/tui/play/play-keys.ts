@@ -211,7 +211,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'all of type',
+        hint: 'same type+receiver',
         label: 'deliver all messages of this type that go to the same receiver',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,

@@ -129,8 +129,8 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
       'We rewind: Amy and Ben have accepted Alien, so it is chosen. Nobody knows that, and Cal wants Casablanca. ' +
-      'Press 1 and then G to select Cal. Press p and then Enter to let him propose. Deliver messages until he has ' +
-      'two promises. Which film must he propose?',
+      'Select Cal with 1 (list of friends) and G (last row). Press p, then Enter, to let him propose. Deliver ' +
+      'messages until he has two promises. Which film must he propose?',
     explanation:
       'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
       'Alien. That is what phase 1 is for: what is chosen stays chosen.',
@@ -141,9 +141,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Press 1 and then G to ' +
-      'select Cal. Press p and then Enter to let him propose. Deliver his prepare only to Amy and Ben, and deliver ' +
-      'their promises. Which film must Cal propose?',
+      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal with 1 ' +
+      '(list of friends) and G (last row). Press p, then Enter, to propose. Deliver his prepare only to Amy and Ben, ' +
+      'then their promises. Which film must Cal propose?',
     explanation:
       'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
       'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
@@ -166,9 +166,9 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'Here the friends skip phase 1: nobody asks for promises. The film Alien is already chosen. Press 1 and then ' +
-      'G to select Cal. Press p and then Enter to let him propose. Deliver his accept messages. Is Alien still the ' +
-      'only chosen film?',
+      'Here the friends skip phase 1: nobody asks for promises. The film Alien is already chosen. Select Cal with ' +
+      '1 (list of friends) and G (last row). Press p, then Enter, to let him propose. Deliver his accept messages. ' +
+      'Is Alien still the only chosen film?',
     explanation:
       'Two films are chosen, and the friends go to different cinemas. Cal never heard about Alien, since he ' +
       'asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
@@ -196,8 +196,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben chose the film Alien. Select Ben (press 1, then j), crash him (X) and restart him with an empty ' +
-      'disk (R). Is he now allowed to vote with Cal for another film?',
+      'Amy and Ben chose the film Alien. Select Ben with 1 (list of friends) and j (down). Crash him (X) and ' +
+      'restart him with an empty disk (R). Is he now allowed to vote with Cal for another film?',
     explanation:
       'No, Ben no longer votes. He has forgotten his vote for Alien. If he voted, he and Cal could choose a ' +
       'second film. Paxos relies on what is on the disks. For more, press P and open the challenge ' +

@@ -151,7 +151,7 @@ export function formatTour(
   const step = findStep(name);
   const place = `${track.title} ${track.steps.findIndex((each) => each.name === name) + 1} of ${track.steps.length}`;
   const label = isDone
-    ? ` ${place}: done, ] goes on `
+    ? ` ${place}: done, press ] for the next step `
     : offTrackReason === null
       ? ` ${place} `
       : ` ${place}: try again `;

@@ -252,11 +252,11 @@ export function explainLostMessages(
 function lossConsequence(type: string, from: string, to: string): string {
   switch (type) {
     case 'prepare':
-      return `${to} ${to.includes(' and ') ? 'promise' : 'promises'} nothing`;
+      return 'a lost prepare gets no promise';
     case 'promise':
       return `${from} must keep the promise, although ${to} did not receive it`;
     case 'accept':
-      return `${to} ${to.includes(' and ') ? 'do' : 'does'} not vote`;
+      return 'a lost accept gets no vote';
     case 'accepted':
       return `a vote still counts, even if ${to} ${to.includes(' and ') ? 'do' : 'does'} not hear of it`;
     case 'rejected':

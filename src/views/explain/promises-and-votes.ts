@@ -68,9 +68,9 @@ function explainPromiseCount(
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
-  const count =
-    `${self} has the ${noun} of ${nodeNames(step, promisedBy)}: ` +
-    `${quorumProgressText(promisedBy.length, statusBefore)}.`;
+  const isOwn = promisedBy.length === 1 && from === record.node;
+  const promises = isOwn ? `${self}'s own promise counts` : `${self} has the ${noun} of ${nodeNames(step, promisedBy)}`;
+  const count = `${promises}: ${quorumProgressText(promisedBy.length, statusBefore)}.`;
   const report = proposalsInPromises.find((each) => each.reporter === from);
   if (report === undefined) return [count];
   const { proposal } = report;
@@ -147,8 +147,10 @@ export function explainAccepted(
   }
   const noun = voters.length === 1 ? 'vote' : 'votes';
   const isOwn = voters.length === 1 && from === record.node;
-  const whose = isOwn ? `${self}'s own vote` : `the ${noun} of ${nodeNames(step, voters)}`;
-  const votes = `${self} has ${whose} for ${proposal.value} in ballot ${ballot}`;
+  const what = `for ${proposal.value} in ballot ${ballot}`;
+  const votes = isOwn
+    ? `${self}'s own vote ${what} counts`
+    : `${self} has the ${noun} of ${nodeNames(step, voters)} ${what}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
 
@@ -226,7 +228,7 @@ export function explainPrepare(
     return [`${self} has already promised ${asked} and repeats the promise: being asked twice does no harm.`];
   }
   const report = explainProposalInPromise(step, accepted);
-  const what = from === record.node ? `${self}'s own ballot ${asked}` : `ballot ${asked} to ${step.label(from)}`;
+  const what = from === record.node ? `ballot ${asked}` : `ballot ${asked} to ${step.label(from)}`;
   if (promised !== null && compareBallots(ballot, promised) < 0) {
     const higher = step.ballotText(promised);
     return [`${self} promises ${what}, although ${self} has promised ${higher}, which is higher.`, report];

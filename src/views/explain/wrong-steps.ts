@@ -71,7 +71,9 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
     const held =
       promises.length === 0
         ? 'without a promise'
-        : `with only the ${promises.length === 1 ? 'promise' : 'promises'} of ${nodeNames(step, promises)}`;
+        : promises.every((node) => node === record.node)
+          ? 'with no promise from anyone else'
+          : `with only the ${promises.length === 1 ? 'promise' : 'promises'} of ${nodeNames(step, promises)}`;
     return [
       `${self} proposes ${proposal.value} in ballot ${ballot} ${held}: ` +
         `${quorumProgressText(promises.length, statusBefore)}.`,

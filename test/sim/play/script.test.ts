@@ -20,6 +20,8 @@ test.each([
   ['drop all to=r0', 'All messages to r0 are lost.'],
   ['campaign r2 with r1', 'r2 tries to become the leader; its messages reach r1.'],
   ['deliver r0->r1 accept 1.r0 slot 0:', "r1 receives r0's accept 1.r0 slot 0. r1 leads."],
+  ['deliver Amy->Cal accepted 1.Amy', `Cal receives Amy's message "accepted 1.Amy". r1 leads.`],
+  ['deliver Amy->Amy rejected', `Amy's own message "rejected" arrives. r1 leads.`],
   ['quietly drop all', 'All messages in flight are lost.'],
   ['quietly deliver everything', 'All messages arrive. r1 leads.'],
   ['wait 10s', '10 s pass. r1 leads.'],

@@ -300,7 +300,7 @@ describe('the tour banner and the navigation between steps', () => {
         const { label, texts } = formatTour(tour, 123, columns, rows);
         const text = texts.map((row) => row.trim()).join(' ');
         expect({ name, text: text.replace(/ You took .*/, '').trim() }).toEqual({ name, text: said });
-        expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, \] goes on $/ : /^ \w+ \d+ of \d+ $/);
+        expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, press \] for the next step $/ : /^ \w+ \d+ of \d+ $/);
       }
     }
   });
