@@ -26,8 +26,8 @@ export function chosenProposalIn(turns: readonly TurningPoint[], { decree }: Clu
 
 export const outcomesByProtocol: { readonly [Name in Protocol]: (run: DecidingRun) => readonly Outcome[] } = {
   decrees: (run) => decreeOutcome(run, false),
-  log: (run) => [...slotOutcome(run), ...membershipOutcome(run)],
-  broadcast: broadcastOutcome,
+  log: (run) => [...slotOutcome(run, false), ...membershipOutcome(run)],
+  broadcast: (run) => broadcastOutcome(run, false),
   guests: hostedOutcome,
   course: courseOutcome,
 };
@@ -70,7 +70,7 @@ function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: numbe
 }
 
 /** Returns the leader, and the number of decided slots. */
-export function slotOutcome(run: DecidingRun): readonly Outcome[] {
+export function slotOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
   const { lastDecidedSlot } = logViewOf(run);
   const slots =
     lastDecidedSlot === null
@@ -78,14 +78,15 @@ export function slotOutcome(run: DecidingRun): readonly Outcome[] {
         ? 'no slot decided yet'
         : 'slot 0 chosen, not yet learned'
       : `${formatThousands(lastDecidedSlot + 1)} ${lastDecidedSlot === 0 ? 'slot' : 'slots'} decided`;
-  return [leaderOutcome(run), { text: slots, tone: 'accent' }];
+  return [leaderOutcome(run, isShort), { text: slots, tone: 'accent' }];
 }
 
-function leaderOutcome(run: ShownRun): Outcome {
+function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
   const { cluster } = run;
   const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
   if (leader === undefined || !isAlive(leader)) return { text: 'nobody leads', tone: 'warn' };
-  const text = `${leader.label} leads at ${ballotText(leader.ballot, run)}`;
+  const ballot = ballotText(leader.ballot, run);
+  const text = `${leader.label} leads ${isShort ? `(${ballot})` : `with ballot ${ballot}`}`;
   return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'good' };
 }
 
@@ -95,14 +96,14 @@ export function membershipOutcome(run: ShownRun): readonly Outcome[] {
 }
 
 /** Returns the leader, the number of decided and learned values, and the checks of the learners' output. */
-function broadcastOutcome(run: DecidingRun): readonly Outcome[] {
+export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The header has room only for this short warning. The page of an acceptor explains the danger.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
   return [
-    ...slotOutcome(run),
+    ...slotOutcome(run, isShort),
     { text: `learned ${learned}`, tone: 'accent' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),

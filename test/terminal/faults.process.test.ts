@@ -40,10 +40,10 @@ describe('run3 at 80 x 24', () => {
     await command('hold promise acceptors → p0');
     await terminal.until(/promise messages from \S+ to p0 are held/);
     terminal.press('\u001b');
-    await terminal.until(/1 fault: B/);
+    await terminal.until(/1 fault \(press B\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/undecided .*1 fault: B +\d+ held: h/);
+    await terminal.until(/undecided .*1 fault \(press B\) +\d+ held \(h\)/);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -52,7 +52,7 @@ describe('run3 at 80 x 24', () => {
     terminal.press('\r');
     await terminal.until(/^ Delivered: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
-    await terminal.until(/decree 1 [\s\S]*undecided +1 fault: B/);
+    await terminal.until(/decree 1 [\s\S]*undecided +1 fault \(press B\)/);
   });
 
   test('once the network is healed, a decision follows', async () => {
@@ -61,16 +61,16 @@ describe('run3 at 80 x 24', () => {
     await command('release all');
     await terminal.until(/decree 1 [\s\S]*decided \d+, known to (\d) of \1/);
     // `release all` misses messages that were held just after it took its list. Their resends get through.
-    await terminal.untilNot(/fault: B/);
+    await terminal.untilNot(/fault \(press B\)/);
   });
 
   test('U undoes the healing, and then the hold', async () => {
     terminal.press('U');
     await terminal.until(/The network faults are back in force\./);
-    await terminal.until(/1 fault: B/);
+    await terminal.until(/1 fault \(press B\)/);
     terminal.press('U');
     await terminal.until(/Undone: promise messages from \S+ to p0 are held\./);
-    await terminal.untilNot(/1 fault: B/);
+    await terminal.untilNot(/1 fault \(press B\)/);
   });
 
   test('q quits and restores the terminal', async () => {

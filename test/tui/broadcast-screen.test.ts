@@ -5,6 +5,7 @@ import { currentPage, plainPageText } from '../../src/tui/pages/page.js';
 import type { RunFacts } from '../../src/tui/facts.js';
 import type { State } from '../../src/tui/state.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
+import { PastView } from '../../src/tui/time/past-view.js';
 import { factsOf, feedAt, feedOf, misfitsOf, press, screenOf, stateAt } from './scene.js';
 
 const [c1, p1, a1, l1] = [
@@ -54,6 +55,11 @@ describe('a screen of an atomic broadcast', () => {
     expect(rowOf('a1')).toMatch(new RegExp(`acceptor +up .* \\d+\\.${ballot} +20 +20 `));
     expect(rowOf('c1')).toMatch(/client +up .* 100 +100 /);
     expect(rowOf('l1')).toMatch(/learner +up .* 200 /);
+  });
+
+  test('shortens the words about the leader, so that the checks fit into the header at 80 columns', () => {
+    expect(textOf(stateAt(80, 24))).toMatch(/p\d leads \(\d\.p\d\) .* checks 3 of 3 OK/);
+    expect(textOf(stateAt(100, 30))).toMatch(/p\d leads with ballot \d\.p\d .* checks 3 of 3 OK/);
   });
 
   test('shows the three checks by their names, with counts', () => {
@@ -140,6 +146,22 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(
       'unsafe to wipe an acceptor',
     );
+  });
+});
+
+describe('y', () => {
+  test.each([p1, a1, l1])('on node %i explains the last decided slot, and quotes its values', (selected) => {
+    const { state } = press(stateAt(80, 24, { selected }), facts, 'y');
+    const { decisionReasons } = new PastView(whole).shownState(state, false);
+    const page = currentPage(state, factsOf(whole, { decisionReasons }));
+    const slot = facts.cluster.logView?.lastDecidedSlot;
+    expect(page?.title).toMatch(new RegExp(`^Why a batch of \\d+ values was chosen in slot ${slot}$`));
+    expect(page?.lines?.[0]).toMatch(/^"\d+", "\d+", "\d+" and \d+ more were chosen in slot/);
+  });
+
+  test('on an acceptor says that no slot is decided yet', async () => {
+    const early = factsOf(await feedAt('multicast', 1_000));
+    expect(press(stateAt(80, 24, { selected: a1 }), early, 'y').state.notice?.text).toBe('No slot is decided yet.');
   });
 });
 

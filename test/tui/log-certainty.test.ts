@@ -33,7 +33,7 @@ describe('why a slot was decided', () => {
   ])('y shows the certificate %s', (_, state, selectedSlot, keys, slot) => {
     const { asked, page } = pageAfter(state, selectedSlot, ...keys);
     expect(asked.overlay).toMatchObject({ type: 'certificate', decree: slot });
-    expect(page?.title).toMatch(new RegExp(`^Why .* was decided in slot ${slot}$`));
+    expect(page?.title).toMatch(new RegExp(`^Why .* was chosen in slot ${slot}$`));
     expect(page?.lines?.join('\n')).toMatch(/(?:was|were) chosen in slot/);
   });
 
@@ -55,7 +55,7 @@ describe('why a slot was decided', () => {
     const { state: asked } = press(stateAt(100, 30), factsOf(chosen), '4', 'y');
     const { decisionReasons } = new PastView(chosen).shownState(asked, false);
     const page = currentPage(asked, factsOf(chosen, { decisionReasons }));
-    expect(page?.title).toMatch(/^Why .*put x 1.* was chosen in slot 0$/);
+    expect(page?.title).toMatch(/^Why "put x 1" was chosen in slot 0$/);
     expect(page?.lines?.join('\n')).toContain('Nobody yet');
     const { preset } = facts.cluster;
     if (preset === null) expect.fail('a run without a preset');

@@ -48,12 +48,14 @@ describe('a screen of a log', () => {
 
   test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
-    expect(text).toContain('r1 leads at 2.r1');
+    expect(text).toContain('r1 leads (2.r1)');
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5 +5$/m);
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +1 +1$/m);
     expect(text).toMatch(/r3 +joiner +up +6$/m);
     expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer ok/);
-    expect(textOf(stateAt(160, 48))).toMatch(/r1 leads at 2\.r1 +6 slots decided .*new members from slot 13 on/);
+    expect(textOf(stateAt(160, 48))).toMatch(
+      /r1 leads with ballot 2\.r1 +6 slots decided .*new members from slot 13 on/,
+    );
   });
 
   test('shows no applied slot for a replica that starts from an empty snapshot', () => {

@@ -168,6 +168,16 @@ describe('the input line', () => {
     });
   });
 
+  test('the notice says so if a proposal comes after the decision', () => {
+    const noticeIn = (known: RunFacts) => press(run, known, 'p', '9', '9', 'enter').commands[0];
+    const winner = facts.cluster.chosenProposal?.value;
+    expect(noticeIn(facts)).toMatchObject({
+      doneText: `Proposed 99 too late: ${winner} has won this decree. Press d for the next one.`,
+    });
+    const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
+    expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed 99.' });
+  });
+
   test('keys that are typed there do nothing else', () => {
     const { state, commands } = press(run, facts, 'p', 'X', 'q', 'K', '?');
     expect(commands).toEqual([]);

@@ -80,7 +80,7 @@ test('the polling requests of a chat client are not logged at level info', () =>
   expect(logOf(script.records).slice(length)).toEqual([]);
   ask('history 3', 2);
   expect(logOf(script.records).slice(length)).toEqual([
-    'c4 is asked for history 3',
+    'c4 submits "history 3"',
     expect.stringMatching(/^c4 history 3: x, after/),
   ]);
 });

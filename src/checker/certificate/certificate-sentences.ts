@@ -9,7 +9,7 @@ import {
   protocolOf,
 } from '../../paxos/configuration.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { batchWords } from '../../views/log-words.js';
+import { formatBatch, shortOperation } from '../../views/log-words.js';
 import { formatQuantity, formatList } from '../../views/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
 import { compactValue } from '../single/acceptors.js';
@@ -145,10 +145,11 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
 export const decidedText = ({ proposal }: Certificate, configuration: ClusterLayout): string =>
   wordingByProtocol[protocolOf(configuration)].value(proposal.value);
 
+// Operations are quoted, since they are often several words, as in: r2 accepted "delete A".
 const logWording: ProtocolWording = {
   nodeOf: nodeOfMemberId,
-  value: (value) => compactValue(batchWords(value)),
-  operation: compactValue,
+  value: (value) => formatBatch(value, ({ operation }) => `"${shortOperation(operation)}"`),
+  operation: (operation) => `"${compactValue(operation)}"`,
   callVerb: 'invoked',
 };
 const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
@@ -156,8 +157,8 @@ const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
   log: logWording,
   broadcast: {
     nodeOf: nodeOfMemberId,
-    value: (value) => compactValue(textOfBytes(batchWords(value))),
-    operation: (operation) => compactValue(textOfBytes(operation)),
+    value: (value) => formatBatch(value, ({ operation }) => `"${textOfBytes(shortOperation(operation))}"`),
+    operation: (operation) => `"${compactValue(textOfBytes(operation))}"`,
     callVerb: 'submitted',
   },
   guests: logWording,

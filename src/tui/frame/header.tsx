@@ -157,8 +157,8 @@ function faultSegments(facts: RunFacts): readonly Segment[] {
   const faults = faultsInForce(facts).length;
   const held = facts.heldMessages.length;
   return [
-    ...(faults > 0 ? [{ text: `${formatQuantity(faults, 'fault')}: B`, look: looks.warn }] : []),
-    ...(held > 0 ? [{ text: `${held} held: h`, look: looks.warn }] : []),
+    ...(faults > 0 ? [{ text: `${formatQuantity(faults, 'fault')} (press B)`, look: looks.warn }] : []),
+    ...(held > 0 ? [{ text: `${held} held (h)`, look: looks.warn }] : []),
   ];
 }
 

@@ -183,6 +183,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   if (node === null) return 'No node is selected. Press 4 to list the slots, then y to explain one.';
   if (node.replica === null)
     return `${node.label} keeps no log. Press 4 to list the slots of the log, then y to explain one.`;
+  if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no slot ${yetText(facts)}.`;
 }
 

@@ -407,8 +407,15 @@ function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: n
       decisionReasons === null ? '' : ` of ${protocolScreenOf(facts).decisionUnit} ${decisionReasons.decree}`;
     return { title: 'Why', rows: [], lines: [`No decision${decree} was found.`], offset };
   }
-  const values = formatList(certificates.map((certificate) => decidedText(certificate, preset.configuration)));
-  const isKnown = certificates.some(({ knowers }) => knowers.length > 0);
+  const [, commandsNoun] = protocolScreenOf(facts).slotPane.commandNouns;
+  const values = formatList(
+    certificates.map((certificate) => {
+      const count = certificate.commands?.length ?? 1;
+      return count > 1 ? `a batch of ${count} ${commandsNoun}` : decidedText(certificate, preset.configuration);
+    }),
+  );
+  // A broken node can decide a value that no quorum has accepted. That value is not chosen.
+  const isChosen = certificates.every(({ votes, quorum }) => votes.length >= quorum.phase2);
   const verb = certificates.length === 1 ? 'was' : 'were both';
   const isOfWholeRun = overlay?.type === 'certificate' && overlay.isOfWholeRun === true;
   const then = viewedEvent === null || isOfWholeRun ? '' : `, as of event ${viewedEvent.event}`;
@@ -420,7 +427,7 @@ function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: n
   const lines = [...gap, ...sideBySide(blocks, columns - 2)].map(printable);
   const place = `${protocolScreenOf(facts).decisionUnit} ${decisionReasons.decree}`;
   return {
-    title: `Why ${values} ${verb} ${isKnown ? 'decided' : 'chosen'} in ${place}${then}`,
+    title: `Why ${values} ${verb} ${isChosen ? 'chosen' : 'decided'} in ${place}${then}`,
     rows: [],
     lines,
     offset,

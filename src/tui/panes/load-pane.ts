@@ -154,7 +154,7 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const mayChange = facts.mayControl && facts.endReason === null;
   // `load` is null unless a generated workload is running. So this hint also appears while clients are sending the
   // fixed list of operations from a preset.
-  if (load === null) parts.push(...(mayChange ? [{ text: 'b starts one', paint: dim }] : []));
+  if (load === null) parts.push(...(mayChange ? [{ text: 'press b to generate load', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;
     parts.push({ text, paint: good });

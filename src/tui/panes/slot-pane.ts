@@ -201,12 +201,15 @@ export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSl
 
 /**
  * The slot whose decision the `y` key explains: the slot on the open page, else the selected slot, else the last slot
- * that the selected replica executed.
+ * that the selected node executed. Proposers and acceptors execute nothing, so for them it is the last decided slot.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;
   if (isSlotPaneFocused(state, facts)) return slotAtCursor(facts);
-  return nodeOf(facts, state.selected)?.replica?.lastAppliedSlot ?? null;
+  const node = nodeOf(facts, state.selected);
+  if (node?.replica == null) return null;
+  if (protocolScreenOf(facts).slotPane.isExecutor(node)) return node.replica.lastAppliedSlot;
+  return facts.cluster.logView?.lastDecidedSlot ?? null;
 }
 
 /**

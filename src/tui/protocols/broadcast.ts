@@ -2,7 +2,7 @@
  * The screen of an atomic broadcast: its node table and pages, its part of the header, the prompt for values, and the
  * checks of the learners' output.
  */
-import { outcomesByProtocol, tolerableAcceptorFailures } from '../../views/outcome.js';
+import { broadcastOutcome, tolerableAcceptorFailures } from '../../views/outcome.js';
 import {
   formatBallotIn,
   logViewOf,
@@ -77,7 +77,7 @@ export const broadcastScreen: ProtocolScreen = {
   cellText: nodeTables.broadcast.shortText,
   nodeRows,
   wipeWarning: ({ roles }) => (roles.includes('acceptor') ? lostVoteWarning : 'It will start from scratch.'),
-  outcomeSegments: (facts) => outcomesByProtocol.broadcast(facts).map(outcomeSegment),
+  outcomeSegments: (facts, isShort) => broadcastOutcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
   inputPrompt: 'Submit:',

@@ -40,7 +40,7 @@ import {
   lostVoteWarning,
   type NodePageRows,
   type ProtocolScreen,
-  proposeValue,
+  submitOperation,
   selectedRunningClient,
   selectedClientText,
 } from './protocol-screen.js';
@@ -245,9 +245,9 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
 }
 
 /** Segments with the leader, the number of decided slots, and the throughput. */
-function outcomeSegments(facts: RunFacts): readonly Segment[] {
+function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   return [
-    ...slotOutcome(facts).map(outcomeSegment),
+    ...slotOutcome(facts, isShort).map(outcomeSegment),
     electionSegment(facts),
     { text: throughputText(facts), look: looks.accent },
     ...membershipOutcome(facts).map(outcomeSegment),
@@ -318,7 +318,7 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
     ? membershipChangeProblem(operation, log)
     : operationProblem(operation, app);
   if (problem !== null) return requestRejected(problem);
-  return parsedCommands(proposeValue(facts, operation, null, selectedRunningClient(state, facts)));
+  return parsedCommands(submitOperation(facts, operation, selectedRunningClient(state, facts)));
 }
 
 function operationProblem(operation: string, app: AppName): string | null {

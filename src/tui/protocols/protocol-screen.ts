@@ -86,20 +86,26 @@ export const lostVoteWarning = 'After that, it can no longer vote.';
 
 // Requests that several protocols have, each with the sentence that is shown when the request is accepted.
 
-export function proposeValue(
-  facts: RunFacts,
-  value: string,
-  proposer: NodeId | null,
-  client: NodeId | null = null,
-): ScreenCommand {
-  const place = proposer ?? client;
-  const where = place === null ? '' : ` ${proposer === null ? 'through' : 'to'} ${nodeLabelIn(facts, place)}`;
+/** Proposes a value in the open decree. If the decree is decided, the notice says that the value comes too late. */
+export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | null): ScreenCommand {
+  const proposed = `Proposed ${value}${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
+  const winner = facts.cluster.chosenProposal;
   return {
     type: 'request',
-    request: { type: 'propose', value, proposer, client },
-    doneText: `Proposed ${value}${where}.`,
+    request: { type: 'propose', value, proposer, client: null },
+    doneText:
+      winner === null
+        ? `${proposed}.`
+        : `${proposed} too late: ${winner.value} has won this decree. Press d for the next one.`,
   };
 }
+
+/** Submits an operation to a replicated log, through `client`, or through any client if `client` is null. */
+export const submitOperation = (facts: RunFacts, operation: string, client: NodeId | null): ScreenCommand => ({
+  type: 'request',
+  request: { type: 'propose', value: operation, proposer: null, client },
+  doneText: `Submitted "${operation}"${client === null ? '' : ` through ${nodeLabelIn(facts, client)}`}.`,
+});
 
 /**
  * Submits a line to an atomic broadcast, as bytes. The line goes through `client`, or through any client if `client` is

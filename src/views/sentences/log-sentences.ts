@@ -67,9 +67,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       const leader = nodeOfMemberId(effect.ballot.node);
       const ballot = ballotText(effect.ballot);
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
-      return info(
-        `follows ${label(leader)}, who ${isPrepareInput(record.input) ? 'asks to lead' : 'leads'} at ${ballot}`,
-      );
+      const verb = isPrepareInput(record.input) ? 'asks to lead' : 'leads';
+      return info(`follows ${label(leader)}, who ${verb} with ballot ${ballot}`);
     }
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;

@@ -54,7 +54,7 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
     case 'boot':
       return bootSentence(input, logContext);
     case 'propose':
-      return infoUnlessPoll(input.value, `is asked for ${shortOperation(input.value)}`);
+      return infoUnlessPoll(input.value, `submits "${shortOperation(input.value)}"`);
     case 'load':
       return info(input.workload === null ? 'stops its load' : `starts a load: ${workloadWords(input.workload)}`);
     case 'message':

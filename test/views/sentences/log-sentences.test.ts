@@ -167,7 +167,7 @@ test('an operation of a user is logged at level info, and one of a load is not',
     script.acts(c4, { type: 'invoke', session: 77, sequence: 2, operation: 'get x' });
     script.acts(c4, { type: 'respond', session: 77, sequence: 2, result: '1' });
   });
-  expect(lines).toEqual(['c4 is asked for put x 1', 'c4 put x 1: ok, after 1.0 ms']);
+  expect(lines).toEqual(['c4 submits "put x 1"', 'c4 put x 1: ok, after 1.0 ms']);
 });
 
 test('a promise that is persisted without a message is not logged', () => {
