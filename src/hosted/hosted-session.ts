@@ -46,7 +46,7 @@ import { createWorkload } from './workloads.js';
 /** The output of a node's latest process so far. */
 type PrintedOutput = {
   hasPrinted: boolean;
-  /** What is wrong with the first invalid line, followed by the line itself. */
+  /** Describes the first invalid line: names the mistake, and then quotes the line. */
   firstInvalidLine: string | null;
   /** Number of lines in the current time window that are not valid messages. */
   invalidLineCount: number;
