@@ -69,7 +69,7 @@ const deadNodes = ({ facts }: TourScreenState, role: 'acceptor' | 'proposer'): r
 
 const deadProposerHint = (seen: TourScreenState): string | null =>
   deadNodes(seen, 'proposer').length > 0
-    ? 'The only proposer is dead. Select it (j or k), and press r to restart it.'
+    ? 'The only proposer is dead. Select it with Up or Down, and press r to restart it.'
     : null;
 
 export const tourSteps: readonly TourStep[] = [
@@ -77,11 +77,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'ballot',
     setup: { type: 'play', commands: [friendsCommand] },
     task:
-      'Three friends choose a film, and you deliver every message. Amy wants to propose a film. Press p, then ' +
-      'Enter. What does she need before she may name her film?',
+      'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
+      'Enter. Do her first messages name the film?',
     explanation:
-      'She needs a ballot that nobody else uses: 1.Amy, a round number plus her name. Each new attempt uses a higher ' +
-      'ballot, so everybody can tell which attempt is newer.',
+      'No, they name only her ballot, 1.Amy. A ballot is a round number plus a name, so nobody else uses it. Each ' +
+      'new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -105,8 +105,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. How many ' +
       'votes does that take, and who knows that it is chosen?',
     explanation:
-      'It takes two votes. Once a majority has accepted the film Alien in one ballot, it is chosen for good. Nobody ' +
-      'knows it yet, since each friend knows only its own vote.',
+      'It takes two votes. Once a majority has accepted the film Alien in one ballot, it is chosen for good. At ' +
+      'that moment nobody knows it, since each friend knows only its own vote.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -128,9 +128,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: Amy and Ben have accepted Alien, so it is chosen. Nobody knows that, and Cal wants Casablanca. ' +
-      'Select Cal with 1 (list of friends) and G (last row). Press p, then Enter, to let him propose. Deliver ' +
-      'messages until he has two promises. Which film must he propose?',
+      'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants ' +
+      'Casablanca. Press 1 to go to the friends, select Cal with Down, and press p, then Enter. Deliver messages ' +
+      'until he has two promises. Which film must he propose?',
     explanation:
       'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
       'Alien. That is what phase 1 is for: what is chosen stays chosen.',
@@ -141,9 +141,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'Nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal with 1 ' +
-      '(list of friends) and G (last row). Press p, then Enter, to propose. Deliver his prepare only to Amy and Ben, ' +
-      'then their promises. Which film must Cal propose?',
+      'A new game: nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Let Cal ' +
+      'propose: press 1, select him with Down, and press p, then Enter. Deliver messages until he has the promises ' +
+      'of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
       'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
@@ -166,12 +166,12 @@ export const tourSteps: readonly TourStep[] = [
       ],
     },
     task:
-      'Here the friends skip phase 1: nobody asks for promises. The film Alien is already chosen. Select Cal with ' +
-      '1 (list of friends) and G (last row). Press p, then Enter, to let him propose. Deliver his accept messages. ' +
-      'Is Alien still the only chosen film?',
+      'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
+      'chosen. Let Cal propose: press 1, select him with Down, and press p, then Enter. Deliver his accept ' +
+      'messages. Is Alien still the only chosen film?',
     explanation:
-      'Two films are chosen, and the friends go to different cinemas. Cal never heard about Alien, since he ' +
-      'asked nobody. Phase 1 exists to prevent this. For more rules to break, press P and choose Break it.',
+      'No. Two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
+      'asked nobody. Phase 1 exists to prevent this.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
   },
@@ -179,8 +179,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'restart',
     setup: { type: 'play', commands: [...chosenValueSetup, 'deliver Amy->Amy accepted', 'drop all accepted'] },
     task:
-      'Amy has promised and voted, and is counting the votes for her film. Press X to crash her and r to restart ' +
-      'her. Look at her row: what did she forget, and what does she remember?',
+      'The friends follow all rules again. Amy has promised and voted, and is counting the votes for her film. ' +
+      'Press X (shift-x) to crash her, and r to restart her. Watch her row: what does she forget, and what does ' +
+      'she remember?',
     explanation:
       'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. As a ' +
       'proposer, she was also counting the replies to her proposal. That count is lost, but she can start a new ' +
@@ -196,12 +197,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben chose the film Alien. Select Ben with 1 (list of friends) and j (down). Crash him (X) and ' +
-      'restart him with an empty disk (R). Is he now allowed to vote with Cal for another film?',
+      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk: press 1, and select him with ' +
+      'Down. Press X to crash him, and R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
-      'No, Ben no longer votes. He has forgotten his vote for Alien. If he voted, he and Cal could choose a ' +
-      'second film. Paxos relies on what is on the disks. For more, press P and open the challenge ' +
-      'break-promises.',
+      'No. Ben has forgotten his vote for Alien, and Cal never heard of it. Together they are a majority, so they ' +
+      'could choose a second film. That is why a node that has lost its disk must not vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -212,13 +212,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      "Amy is in phase 2, but Cal has started phase 1. Two messages are on their way to Ben. First deliver Cal's " +
-      "prepare message, and then deliver Amy's accept message. Use j or k to select each one. How does Ben answer " +
-      'Amy, and what will she do?',
+      "Amy is in phase 2, but Cal has started phase 1. Deliver Cal's prepare to Ben first, and then Amy's accept to " +
+      'Ben. Select each message with Up and Down, and press Enter. How does Ben answer Amy, and what will she do?',
     explanation:
-      "Ben rejects Amy's ballot, because Cal's is higher. Amy retries with an even higher ballot, and then Cal is " +
-      'rejected. This can go on for ever, so real systems wait a random time or elect a leader. Try the challenge ' +
-      'endless-duel.',
+      "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal " +
+      'may be rejected. Such a duel can go on for ever, so real systems wait a random time before they retry, or ' +
+      'elect a leader.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -230,8 +229,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'Now the nodes are real processes. Kill one of the three acceptors (press j to select it, then X). Press d to ' +
-      'start a new instance of Paxos, called a decree: the clients submit their values again. Is a value decided?',
+      'Now the nodes are real processes. Wait until they have decided a value. Select an acceptor with Down, and ' +
+      'press X to kill it. Then press d to start a new instance of Paxos, called a decree. Can the two other ' +
+      'acceptors decide a value?',
     explanation:
       'Yes. Any two of three are a majority, so nobody waits for the dead acceptor. Its disk is intact: press r to ' +
       'restart it.',
@@ -242,19 +242,19 @@ export const tourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
-        ? 'Two acceptors are dead, but this step asks you to kill only one. Select a dead acceptor (j or k), and ' +
-          'press r to restart it.'
+        ? 'Two acceptors are dead, but this step asks you to kill only one. Select a dead acceptor with Up or ' +
+          'Down, and press r to restart it.'
         : deadProposerHint(seen),
   },
   {
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'The cluster has started afresh. This time, kill two of the three acceptors. Press j to select one and X to ' +
-      'kill it. Then press d to start a new instance of Paxos. Can Paxos still decide a value?',
+      'The cluster starts afresh. This time, kill two of the three acceptors: select each with Down, and press X. ' +
+      'Then press d to start the next decree. Can Paxos still decide a value?',
     explanation:
-      'Nothing is decided, and the header says why: one of three is not a majority. Paxos waits rather than decide ' +
-      'wrongly. Press r to restart a dead acceptor, and a value will be decided.',
+      'No. One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
+      'Press r to restart a dead acceptor, and a value will be decided.',
     isDone: (seen) =>
       deadNodes(seen, 'acceptor').length >= 2 &&
       seen.facts?.cluster.chosenProposal === null &&
@@ -268,8 +268,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'no-op',
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
-      'A log has numbered slots, and each slot has its own instance of Paxos. Here the first leader skips slot 0, ' +
-      'and then dies. Press 4 to list the slots and g to go to slot 0. What does the next leader put in that slot?',
+      'To agree on many commands, nodes keep a log of numbered slots, with one instance of Paxos per slot. A leader ' +
+      'proposes the commands. Here it skips slot 0 and dies. Press 4 to list the slots, and g to select slot 0. ' +
+      'What will the next leader put there?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
       'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
@@ -375,7 +376,7 @@ export const challenges: readonly TourStep[] = [
     task:
       'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
       'promises. Bug 3 lets friends accept ballots that they promised to reject. Play until you know the bug. Then ' +
-      'type its number after ":answer".',
+      'type ":answer" and its number.',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -419,12 +420,12 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-leader',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Three replicas keep one log, with one command in each slot. The leader is marked L. Kill it (select ' +
-      'it with j or k, press X) and wait. Who leads then, and is a command lost?',
+      'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
+      'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
       'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every ' +
-      'chosen command. None is lost. To try another failure, rewind with the "{" key. Then press A to start a ' +
-      'second run, and V to compare the runs.',
+      'chosen command. None is lost. To try another failure, press { until the old leader is back, and A to ' +
+      'continue from there.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -434,8 +435,8 @@ export const logTourSteps: readonly TourStep[] = [
       const dead = replicaNodes(seen).filter((node) => !isAlive(node));
       if (dead.length > 1)
         return (
-          'Two of the three replicas are dead, so no leader can be elected. Select a dead replica (j or k), and ' +
-          'press r to restart it.'
+          'Two of the three replicas are dead, so no leader can be elected. Select a dead replica with Up or ' +
+          'Down, and press r to restart it.'
         );
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
@@ -449,8 +450,8 @@ export const logTourSteps: readonly TourStep[] = [
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
       'Select r2, kill it (X) and restart it with an empty disk (R, then y). It copies the log, but may not vote: ' +
-      'it forgot its promises. To let r2 vote again, remove it from the cluster and add it back. Type ":members ' +
-      'remove r2 add r2".',
+      'it forgot its promises. To let r2 vote again, add it as a new member: type ":members remove r2 add r2", and ' +
+      'press Enter.',
     explanation:
       'Now r2 votes again, but only in new slots. Its forgotten promises were for the old slots, where it no longer ' +
       'votes. Your change is a command in the log, so all replicas agree where the new slots begin.',
@@ -460,8 +461,8 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'one-order',
     setup: { type: 'preset', name: 'multicast-loss', isSimulated: true },
     task:
-      'Two clients submit a hundred lines each, and 10% of the datagrams are lost. Press p and submit your own ' +
-      'line. Do both learners print it, and at the same position?',
+      'Two clients submit a hundred lines each, and 10% of the messages are lost. Press p, type a line of your own, ' +
+      'and press Enter. Do both learners print it, and at the same position?',
     explanation:
       'Yes. All learners print the same lines in the same order, which is called atomic broadcast. Paxos puts each ' +
       'line in a slot, and learners print slot by slot. A learner that misses a slot asks the acceptors for it.',

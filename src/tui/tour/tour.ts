@@ -61,7 +61,7 @@ export const withTourProgress = (entries: readonly HomeEntry[], reached: readonl
     if (track === undefined || at < 1) return entry;
     return {
       ...entry,
-      title: `${entry.title} (on at ${at + 1} of ${track.steps.length})`,
+      title: `${entry.title} (at step ${at + 1} of ${track.steps.length})`,
       target: { type: 'step', name },
     };
   });
@@ -159,7 +159,7 @@ export function formatTour(
   const isCounted = isDone && step?.fewestCommands !== undefined && commands !== null;
   const taken = (commands ?? 0) - prepared;
   const fewer = taken > (step?.fewestCommands ?? 0) ? `; ${step?.fewestCommands} are enough` : '';
-  const count = isCounted ? ` You took ${taken} commands${fewer}.` : '';
+  const count = isCounted ? ` You took ${taken} moves${fewer}.` : '';
   const told = isDone ? explanationOf(step, answer) : (offTrackReason ?? step?.task ?? '');
   const text = told.replaceAll(defaultFilm, film);
   return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };

@@ -292,14 +292,18 @@ describe('the tour banner and the navigation between steps', () => {
     [150, 2],
     [200, 2],
   ])('at %i columns, %i rows show each text in full', (columns, rows) => {
+    const film = 'Oppenheimer'; // The film that the first step suggests.
     for (const { name, task, explanation } of all) {
       const ends = typeof explanation === 'string' ? [['', explanation] as const] : Object.entries(explanation);
       for (const [answer, said] of [[null, task] as const, ...ends]) {
         const isDone = answer !== null;
-        const tour = { step: name, isDone, offTrackReason: null, answer: answer ?? '', film: 'Alien' };
+        const tour = { step: name, isDone, offTrackReason: null, answer: answer ?? '', film };
         const { label, texts } = formatTour(tour, 123, columns, rows);
         const text = texts.map((row) => row.trim()).join(' ');
-        expect({ name, text: text.replace(/ You took .*/, '').trim() }).toEqual({ name, text: said });
+        expect({ name, text: text.replace(/ You took .*/, '').trim() }).toEqual({
+          name,
+          text: said.replaceAll('Alien', film),
+        });
         expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, press \] for the next step $/ : /^ \w+ \d+ of \d+ $/);
       }
     }
@@ -326,7 +330,7 @@ describe('the tour banner and the navigation between steps', () => {
       'Break it: break-promises',
     ]);
     const midst = left(left(fresh, 'duel', false), 'new-leader', true);
-    const [tourLine, logLine] = ['Tour (on at 10 of 13): duel', 'Log (on at 2 of 3): new-seat'];
+    const [tourLine, logLine] = ['Tour (at step 10 of 13): duel', 'Log (at step 2 of 3): new-seat'];
     expect(offered(midst)).toEqual([tourLine, logLine, 'Break it: break-promises']);
     // A finished tour starts from the beginning. Challenges keep no progress, since each has its own entry on the home
     // screen.
