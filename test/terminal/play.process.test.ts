@@ -46,7 +46,7 @@ describe.each([
     terminal.press('\t\tGx');
     await terminal.until(/Eva crashes/);
     terminal.press('r');
-    await terminal.until(/Eva restarts with the promise for ballot 1\.Eva/);
+    await terminal.until(/Eva restarts, and finds the promise for ballot 1\.Eva/);
     terminal.resize(100, 30);
     await terminal.until(/^ play case-1 [\s\S]* help$/);
     terminal.resize(size.columns, size.rows);

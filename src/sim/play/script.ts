@@ -3,6 +3,7 @@
  * of the commands is left out.
  */
 import type { TraceRecord } from '../../schema/trace.js';
+import { messageNoun } from '../../views/explain/explanation-words.js';
 import { firedTimerText } from '../../views/log-words.js';
 import { formatList } from '../../views/words.js';
 import type { CommandBlock } from '../scenario/replay.js';
@@ -91,9 +92,12 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^propose (\S+) value=(.+)$/, (client, value) => `${client} asks for "${value}".`],
   [/^deliver everything$/, () => 'All messages arrive.'],
   [/^deliver everything among (.+)$/, (nodes) => `All messages between ${nodes} arrive.`],
-  [/^deliver all (\S+)(.*)$/, (type, link = '') => `All ${type} messages${linkWords(link)} arrive.`],
+  [/^deliver all (\S+)(.*)$/, (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link)} arrive.`],
   [/^drop all((?: (?:from|to)=\S+)*)$/, (link = '') => `All messages${linkWords(link) || ' in flight'} are lost.`],
-  [/^drop all (\S+)(.*)$/, (type, link = '') => `All ${type} messages${linkWords(link)} are lost.`],
+  [
+    /^drop all (\S+)(.*)$/,
+    (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link) || ' in flight'} are lost.`,
+  ],
   [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node}'s own ${messageAsNoun(message)} arrives.`],
   [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives ${from}'s ${messageAsNoun(message)}.`],
   [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],

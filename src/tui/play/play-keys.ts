@@ -211,7 +211,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'same type+receiver',
+        hint: 'deliver similar',
         label: 'deliver all messages of this type that go to the same receiver',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -250,7 +250,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: '2',
-        hint: 'twice',
+        hint: 'duplicate',
         label: 'duplicate the selected message',
         effect: playMessageCommand('duplicateCommand'),
         whyUnavailable: mayHandleMessage,
@@ -313,7 +313,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'R',
-        hint: 'wiped',
+        hint: 'wipe disk',
         currentHint: restartKeyHint,
         label: 'restart the selected friend with an empty disk',
         effect: playNodeCommand(({ name }) => `restart ${name} wiped`),

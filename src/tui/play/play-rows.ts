@@ -156,7 +156,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
   if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
-  if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
+  if (mustAbstain) return 'has lost the disk, and so may no longer vote or propose';
   const may = isAcceptor
     ? isProposer
       ? ''
@@ -167,7 +167,7 @@ function playNodeDetailText(friend: PlayNode): string {
   if (ballotProgress === null)
     return (
       [requestedValue === null ? '' : `wants ${requestedValue}`, may].filter((part) => part !== '').join('; ') ||
-      'has proposed nothing'
+      'is not proposing a value'
     );
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
   // The row above shows the ballot and the number of replies. This row says which value the node may propose, and who

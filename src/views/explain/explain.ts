@@ -25,6 +25,7 @@ import {
   explainRestart,
   explainSubmit,
   explainTimer,
+  type ManuallyMovedMessage,
 } from './other-events.js';
 import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
 import { ignoredReasonWords } from '../message-words.js';
@@ -32,9 +33,6 @@ import { quorumWords } from '../words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf, protocolOf } from '../../paxos/configuration.js';
 import type { EventLogLine } from '../sentences/event-log.js';
-
-/** A message that the user delivered, dropped, duplicated or held in the playground. */
-type ManuallyMovedMessage = { readonly from: NodeId; readonly to: NodeId; readonly message: Message };
 
 /** Introduces the nodes of a new cluster. */
 export function explainClusterRoles(
@@ -82,11 +80,9 @@ export function explainManualMoves(
   how: 'lost' | 'held' | 'twice' | 'nobody' | 'waits' | 'put',
   naming: Naming,
 ): readonly string[] {
-  const words = traffic.map(({ from, to, message }) => {
-    return { from: naming.label(from), to: naming.label(to), type: message.type };
-  });
-  if (how === 'lost') return explainLostMessages(words);
-  return words.map(({ from, to, type }) => {
+  if (how === 'lost') return explainLostMessages(traffic, naming);
+  return traffic.map((moved) => {
+    const [from, to, type] = [naming.label(moved.from), naming.label(moved.to), moved.message.type];
     switch (how) {
       case 'twice':
         return `The ${messageNoun(type)} from ${from} to ${to} is in flight twice: Paxos must tolerate duplicates.`;

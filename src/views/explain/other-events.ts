@@ -1,7 +1,7 @@
 /** Explains submitted values, timers, decisions, queries, crashes and restarts: all steps except promises and votes. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer, unreachable } from '../../paxos/effect.js';
-import type { SingleDecreeMessage } from '../../paxos/message.js';
+import type { Message, SingleDecreeMessage } from '../../paxos/message.js';
 import type { ProcessRecord } from '../../schema/trace.js';
 import {
   chosenValuesText,
@@ -63,7 +63,7 @@ function explainNewBallot(step: StepToExplain): string[] {
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
   const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare to`;
-  return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise, and has no value.`];
+  return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise. It names no value yet.`];
 }
 
 export function explainTimer(step: StepToExplain, timer: Timer): string[] {
@@ -179,7 +179,6 @@ export function explainRestart(step: StepToExplain): string[] {
   for (const written of input.recovered) applyPersist(disk, written, decree);
   const kept = durableStateTexts(disk, step);
   const gone = before === undefined ? [] : durableStateTexts(before, step).filter((each) => !kept.includes(each));
-  const what = `${kept.length === 0 ? 'no promise and no vote' : formatList(kept)} on disk`;
   if (gone.length > 0) {
     const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
     return [
@@ -188,7 +187,8 @@ export function explainRestart(step: StepToExplain): string[] {
     ];
   }
   const why = `${self} wrote to disk before answering, so the other nodes can still rely on those answers`;
-  return [`${self} restarts with ${what}${kept.length === 0 ? '' : `: ${why}`}.`, ...explainUsedRound(step, self)];
+  const what = kept.length === 0 ? 'no promise and no vote on disk' : `${formatList(kept)} on disk. ${why}`;
+  return [`${self} restarts, and finds ${what}.`, ...explainUsedRound(step, self)];
 }
 
 function explainUsedRound({ record: { input, node }, ballotText }: StepToExplain, self: string): string[] {
@@ -232,40 +232,39 @@ export function explainProcessEvent(
   }
 }
 
-/** Explains lost messages, with one sentence for each type. */
-export function explainLostMessages(
-  lost: readonly { readonly from: string; readonly to: string; readonly type: string }[],
-): string[] {
-  const types = new Map<string, { readonly from: string; readonly to: string }[]>();
-  for (const { type, from, to } of lost) types.set(type, [...(types.get(type) ?? []), { from, to }]);
-  return [...types].map(([type, copies]) => {
-    const from = formatList([...new Set(copies.map((copy) => copy.from))]);
-    const to = formatList([...new Set(copies.map((copy) => copy.to))]);
+/** A message that the user delivered, dropped, duplicated or held in the playground. */
+export type ManuallyMovedMessage = { readonly from: NodeId; readonly to: NodeId; readonly message: Message };
+
+/** Explains lost messages, with one text for each type. */
+export function explainLostMessages(lost: readonly ManuallyMovedMessage[], naming: Naming): string[] {
+  return [...new Set(lost.map(({ message }) => message.type))].map((type) => {
+    const copies = lost.filter(({ message }) => message.type === type);
+    const from = nodeNames(naming, new Set(copies.map((copy) => copy.from)));
+    const to = nodeNames(naming, new Set(copies.map((copy) => copy.to)));
     const [noun, verb] =
       copies.length === 1
         ? [`The ${messageNoun(type)}`, 'is']
         : [formatQuantity(copies.length, messageNoun(type)), 'are'];
-    return `${noun} from ${from} to ${to} ${verb} lost: ${lossConsequence(type, from, to)}.`;
+    return `${noun} from ${from} to ${to} ${verb} lost. ${lossConsequence(type, from, to)}.`;
   });
 }
 
 function lossConsequence(type: string, from: string, to: string): string {
   switch (type) {
     case 'prepare':
-      return 'a lost prepare gets no promise';
+    case 'accept':
+      return `So ${to} cannot answer`;
     case 'promise':
       return `${from} must keep the promise, although ${to} did not receive it`;
-    case 'accept':
-      return 'a lost accept gets no vote';
     case 'accepted':
-      return `a vote still counts, even if ${to} ${to.includes(' and ') ? 'do' : 'does'} not hear of it`;
+      return 'A vote counts even if nobody hears of it';
     case 'rejected':
       return `${to} does not learn of the higher ballot, and will ask again later`;
     case 'decision':
-      return `the value stays chosen, and ${to} can ask for it later`;
+      return `The value stays chosen, and ${to} can ask for it later`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:
-      return 'such a message is sent again later, if it is still needed';
+      return 'Such a message is sent again later, if it is still needed';
   }
 }

@@ -199,12 +199,12 @@ function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): stri
   return ` (same round, and ${step.label(higher.node)} wins a tie with ${step.label(lower.node)})`;
 }
 
-function explainPreemption(step: StepToExplain, { ballot }: BallotProgress): string {
+function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
   const next = 'will try a higher one when the back-off timer fires';
-  const votes = 'Acceptors keep their votes, so the old ballot may still choose a value.';
-  return `${self} gives up ballot ${name}, and ${next}. ${votes}`;
+  const votes = proposal === null ? '' : ` Any votes already cast in ${name} still count.`;
+  return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
 
 // Explains what a prepare and an accept mean to an acceptor.

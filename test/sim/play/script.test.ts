@@ -17,6 +17,7 @@ test.each([
   ['quietly deliver all client-request', 'All client-request messages arrive. r1 leads.'],
   ['drop all accept to=r2', 'All accept messages to r2 are lost.'],
   ['deliver r0->r1 accept 1.r0 slot 0: put a 1', "r1 receives r0's accept 1.r0 slot 0: put a 1. r1 leads."],
+  ['drop all accepted', 'All "accepted" messages in flight are lost.'],
   ['drop all to=r0', 'All messages to r0 are lost.'],
   ['campaign r2 with r1', 'r2 tries to become the leader; its messages reach r1.'],
   ['deliver r0->r1 accept 1.r0 slot 0:', "r1 receives r0's accept 1.r0 slot 0. r1 leads."],
