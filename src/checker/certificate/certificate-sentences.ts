@@ -23,11 +23,9 @@ type CertificateNames = {
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
   readonly operation: (operation: string) => string;
-  /** The verb for the request of a client: "invoked" or "submitted". */
-  readonly callVerb: string;
 };
 
-type ProtocolWording = Pick<CertificateNames, 'value' | 'operation' | 'callVerb'> & {
+type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /** Converts the proposer id in a ballot to a node id. The two differ in a log, where ballots contain member ids. */
   nodeOf(node: NodeId): NodeId;
 };
@@ -86,7 +84,10 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const place = `${decreeOrSlotWord(certificate)} ${decree}`;
   const last = votes[quorum.phase2 - 1];
   if (last === undefined) {
-    const some = `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted it`;
+    const some =
+      votes.length === 0
+        ? 'the recording shows no stored vote for it'
+        : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted it`;
     const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum needs ${quorum.phase2}`;
     return `${value} was reported as decided in ${place}, but ${some} ${where}.`;
   }
@@ -101,7 +102,9 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
   const { votes, quorum, proposal, acceptors } = certificate;
-  const chosen = `${certificateNames.value(proposal.value)} in ballot ${certificateNames.ballotText(proposal.ballot)}`;
+  const inBallot = `in ballot ${certificateNames.ballotText(proposal.ballot)}`;
+  if (votes.length === 0) return ['No acceptor is known to have stored a vote for it.'];
+  const chosen = `${certificateNames.value(proposal.value)} ${inBallot}`;
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
@@ -114,7 +117,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
   if (others.length === 0) return sentences;
-  return [...sentences, `${formatList(others.map(certificateNames.nodeLabel))} did not accept it.`];
+  return [...sentences, `${formatList(others.map(certificateNames.nodeLabel))} did not accept it ${inBallot}.`];
 }
 
 function earlierPromiseText(
@@ -150,7 +153,6 @@ const logWording: ProtocolWording = {
   nodeOf: nodeOfMemberId,
   value: (value) => formatBatch(value, ({ operation }) => `"${shortOperation(operation)}"`),
   operation: (operation) => `"${compactValue(operation)}"`,
-  callVerb: 'invoked',
 };
 const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
   decrees: { ...logWording, nodeOf: (node) => node, value: compactValue },
@@ -159,7 +161,6 @@ const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
     nodeOf: nodeOfMemberId,
     value: (value) => formatBatch(value, ({ operation }) => `"${textOfBytes(shortOperation(operation))}"`),
     operation: (operation) => `"${compactValue(textOfBytes(operation))}"`,
-    callVerb: 'submitted',
   },
   guests: logWording,
   course: logWording,
@@ -173,8 +174,8 @@ function callSentence(
 ): string {
   const what = certificateNames.operation(operation);
   return call === null
-    ? `The recording does not show which client ${certificateNames.callVerb} ${what}.`
-    : `${certificateNames.clientLabel(call.client)} ${certificateNames.callVerb} ${what} at ${secondsText(call.atMs)}.`;
+    ? `The recording does not show which client submitted ${what}.`
+    : `${certificateNames.clientLabel(call.client)} submitted ${what} at ${secondsText(call.atMs)}.`;
 }
 
 function submissionSentence(
@@ -183,18 +184,15 @@ function submissionSentence(
   request: ClientSubmission | null,
   { nodeLabel }: CertificateNames,
 ): string {
-  const arrival =
-    request === null
-      ? ''
-      : `the request of ${nodeLabel(request.client)} reached ${nodeLabel(request.proposer)} ` +
-        `at ${secondsText(request.atMs)}`;
-  if (submission === null) {
-    return arrival === ''
-      ? `The recording does not show which client proposed ${value}.`
-      : `The value ${value} came from a client: ${arrival}. The recording does not show when the request was sent.`;
-  }
-  const proposed = `${nodeLabel(submission.client)} proposed ${value} at ${secondsText(submission.atMs)}`;
-  return `${proposed}; ${arrival === '' ? 'the recording does not show this request reaching the proposer' : arrival}.`;
+  const client = submission?.client ?? request?.client;
+  if (client === undefined) return `The recording does not show which client submitted ${value}.`;
+  const time =
+    submission === null ? 'at a time that the recording does not show' : `at ${secondsText(submission.atMs)}`;
+  const submitted = `${nodeLabel(client)} submitted ${value} ${time}.`;
+  if (request === null) return `${submitted} The recording does not show this request reaching the proposer.`;
+  if (request.proposer === client) return submitted;
+  const whose = request.client === client ? 'This request' : `The request of ${nodeLabel(request.client)}`;
+  return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${secondsText(request.atMs)}.`;
 }
 
 function proposalSentence(
@@ -224,6 +222,10 @@ function proposalSentence(
     return `${opening} ${who} with promises from ${heard}, ${free}.`;
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
+  if (forced.length === 0) {
+    const source = `taking the value from ballot ${certificateNames.ballotText(adoptedFrom)}`;
+    return `${opening} ${who}, ${source}. The recording does not show the promise that reported it.`;
+  }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
   const over = lower.length === 0 ? '' : `; ${reports(lower)}, but that ballot is lower`;
@@ -239,7 +241,6 @@ function promiseReportsText(promises: readonly ReceivedPromise[], certificateNam
     const text = `${certificateNames.ballotText(report.ballot)} = ${value}`;
     texts.set(text, [...(texts.get(text) ?? []), certificateNames.nodeLabel(acceptor)]);
   }
-  if (texts.size === 0) return 'no promise reported it';
   return formatList([...texts].map(([text, labels]) => `${formatList(labels)} reported ${text}`));
 }
 
@@ -249,18 +250,16 @@ function learnedDecisionSentences(
 ): readonly string[] {
   if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
   const how = {
-    counted: votes.length < quorum.phase2 ? 'decided without a quorum of votes' : 'counted a quorum',
-    told: 'told',
-    recovered: 'found it on disk',
+    counted: votes.length < quorum.phase2 ? 'decided without a quorum of votes' : 'received the votes of a quorum',
+    told: 'learned it from another node',
+    recovered: 'found it on disk after a restart',
   } as const;
   return (['counted', 'told', 'recovered'] as const).flatMap((way) => {
     const those = knowers.filter((informedNode) => informedNode.how === way);
     const [first] = those;
     if (first === undefined) return [];
     const names = formatList(those.map(({ node }) => certificateNames.nodeLabel(node)));
-    const verb = way === 'told' ? `${those.length === 1 ? 'was' : 'were'} told` : how[way];
-    const since = those.length === 1 ? `at ${secondsText(first.atMs)}` : `from ${secondsText(first.atMs)} on`;
-    return [`${names} ${verb}, ${since}.`];
+    return [`${names} ${how[way]}${those.length === 1 ? '' : ', starting'} at ${secondsText(first.atMs)}.`];
   });
 }
 

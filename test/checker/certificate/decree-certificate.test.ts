@@ -87,12 +87,12 @@ describe('the certificate of an uncontested value', () => {
         'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
         'a2 accepted x in ballot 1.p0 at 0.007 s; it had promised 1.p0 and nothing higher.',
         'a3 accepted x in ballot 1.p0 at 0.008 s; it had promised 1.p0 and nothing higher.',
-        'a4 did not accept it.',
+        'a4 did not accept it in ballot 1.p0.',
         'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3, which ' +
           'reported no value, so it could propose any value.',
-        'c6 proposed x at 0.001 s; the request of c6 reached p0 at 0.002 s.',
-        'p0 and l5 counted a quorum, from 0.010 s on.',
-        'c6 was told, at 0.013 s.',
+        'c6 submitted x at 0.001 s. This request reached p0 at 0.002 s.',
+        'p0 and l5 received the votes of a quorum, starting at 0.010 s.',
+        'c6 learned it from another node at 0.013 s.',
       ],
     ]);
   });
@@ -199,8 +199,19 @@ describe('certificates of broken or incomplete runs', () => {
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
         'Ballot 4.p1: its proposal is missing from the recording.',
-        'The recording does not show which client proposed z.',
+        'The recording does not show which client submitted z.',
+        'No acceptor is known to have stored a vote for it.',
       ]),
+    );
+  });
+
+  test('the certificate says so if the promise that reported an adopted value is missing', () => {
+    const [certificate] = certify(TraceScript.decided().records).certificatesOf(decree);
+    if (certificate === undefined) throw new Error('no certificate');
+    const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
+    expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
+      'Ballot 2.p1: p1 proposed x at 0.006 s, taking the value from ballot 1.p0. ' +
+        'The recording does not show the promise that reported it.',
     );
   });
 

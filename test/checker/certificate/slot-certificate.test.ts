@@ -35,17 +35,17 @@ test('a command that a second leader adopted is traced back to its client', () =
     'Who accepted it, and what each had promised',
     '  r1 accepted "put a 2" in ballot 2.r1 at T; it had promised 2.r1 and nothing higher.',
     '  r2 accepted "put a 2" in ballot 2.r1 at T; it had promised 2.r1 and nothing higher.',
-    '  r0 did not accept it.',
+    '  r0 did not accept it in ballot 2.r1.',
     '',
     'Where the value comes from, ballot by ballot',
     '  Ballot 2.r1: r1 proposed "put a 2" at T because r1 reported 1.r0 = "put a 2". ' +
       'The promises came from r1 and r2.',
     '  Ballot 1.r0 (earlier): r0 proposed "put a 2" at T with promises from r0 and r1, ' +
       'which reported no value, so it could propose any value.',
-    '  c3 invoked "put a 2" at T.',
+    '  c3 submitted "put a 2" at T.',
     '',
     'Who knows it',
-    '  r1 counted a quorum, at T.',
+    '  r1 received the votes of a quorum at T.',
   ]);
 });
 
