@@ -138,9 +138,10 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    expect(linesOf(1_000, duelless).slice(2)).toEqual(['25 of 26 coverage goals reached; not seen in any run: a duel']);
+    const missing = `25 of 26 coverage goals reached; not seen in any run: ${describeCoverageGoal('a duel')}`;
+    expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; not seen in any run: a duel',
+      missing,
       'none of 1,001 seeds led to these situations; ' +
         'they may be impossible in this cluster (for example, a duel needs two proposers)',
     ]);
