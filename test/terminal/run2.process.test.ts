@@ -82,13 +82,13 @@ function obeysKeys(): void {
     terminal.press('l20%\r');
     await terminal.until(/^› {2}a3 .*loss 20%/m);
     terminal.press('L0.1\r');
-    await terminal.until(/loss 10 % on all links/);
+    await terminal.until(/loss 10 %.* \(press B\)/);
     terminal.press('L20\r');
     await terminal.until(/A loss must be from 0 to 100%, such as 20% or 0.2/);
     terminal.press('\u001b');
     await terminal.untilNot(/Loss on all links:/);
     terminal.press('L0\r');
-    await terminal.untilNot(/loss \d+ % on all links/);
+    await terminal.untilNot(/loss \d+ %.* \(press B\)/);
   });
 
   test('the next decree is undecided until a value is proposed and decided', async () => {

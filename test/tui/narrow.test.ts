@@ -127,3 +127,13 @@ test.each([160, 99])('the outcomes of all messages are aligned at %i columns', a
   expect(rows.join('\n')).toContain(' late');
   expect(new Set(rows.map((row) => row.search(/ (?:late|delivered|in flight)\b/))).size).toBe(1);
 });
+
+test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the faults in force', async (preset) => {
+  const loss = { atMs: 12_000, request: { type: 'loss', node: null, lossRatio: 0.2 } } as const;
+  const facts = factsOf(await feedAt(preset, 13_000, [loss]));
+  expect(headerRows(stateAt(160, 48), facts, 3)[1]).toContain('loss 20 % on all links (press B)');
+  expect(headerRows(stateAt(80, 24), facts, 3)[1]).toMatch(/loss 20 %.* \(press B\) .*decided/);
+  expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
+  const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
+  expect(headerRows(stateAt(80, 24), factsOf(more), 3)[1]).toMatch(/loss 20 %.*, 1 more fault \(press B\)/);
+});

@@ -78,22 +78,19 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
 }
 
 function resultSegments(facts: RunFacts, width: number): readonly Segment[] {
-  const { outcomeSegments: segments } = protocolScreenOf(facts);
-  const whole = withVerdictAndFaults(segments(facts, false), facts);
+  const whole = verdictFaultsAndOutcome(facts, false);
   const columns = whole.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + 2), 0);
-  return columns <= width ? whole : withVerdictAndFaults(segments(facts, true), facts);
+  return columns <= width ? whole : verdictFaultsAndOutcome(facts, true);
 }
 
-function withVerdictAndFaults(decided: readonly Segment[], facts: RunFacts): readonly Segment[] {
-  const { cluster, pendingRecordCount } = facts;
+/** The faults come before the outcome, so that a narrow screen never hides them. */
+function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const { pendingRecordCount } = facts;
   return [
     verdictSegment(facts),
     ...readProgressSegments(facts),
-    ...decided,
-    ...(cluster.lossRatio > 0
-      ? [{ text: `loss ${formatRatio(cluster.lossRatio)} on all links`, look: looks.warn }]
-      : []),
-    ...faultSegments(facts),
+    ...faultSegments(facts, isShort),
+    ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
     ...(pendingRecordCount > 0 ? [{ text: `${pendingRecordCount} records still to read`, look: looks.dim }] : []),
   ];
 }
@@ -114,9 +111,9 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...viewedEventSegments(state, facts),
     name,
     ...stuckSegments(facts),
+    ...faultSegments(facts, true),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...protocolScreenOf(facts).outcomeSegments(facts, true),
-    ...faultSegments(facts),
     { text: runningNodesText(facts), look: looks.plain },
     ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
       ? [{ text: facts.pace, look: looks.plain }]
@@ -152,12 +149,15 @@ function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, ki
   return [{ text: ` stopped at ${place}: s runs `, look: looks.warnChip }];
 }
 
-/** Segments with the number of faults and held messages, and the keys that open their lists. */
-function faultSegments(facts: RunFacts): readonly Segment[] {
-  const faults = faultsInForce(facts).length;
+/** Segments with the loss on all links, the number of other faults and held messages, and their keys. */
+function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const { lossRatio } = facts.cluster;
+  const loss = lossRatio > 0 ? [`loss ${formatRatio(lossRatio)}${isShort ? '' : ' on all links'}`] : [];
+  const others = faultsInForce(facts).length - loss.length;
+  const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'more fault' : 'fault')] : loss;
   const held = facts.heldMessages.length;
   return [
-    ...(faults > 0 ? [{ text: `${formatQuantity(faults, 'fault')} (press B)`, look: looks.warn }] : []),
+    ...(faults.length > 0 ? [{ text: `${faults.join(', ')} (press B)`, look: looks.warn }] : []),
     ...(held > 0 ? [{ text: `${held} held (h)`, look: looks.warn }] : []),
   ];
 }
