@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { currentPage } from '../../src/tui/pages/page.js';
+import { shorten } from '../../src/tui/terminal/width.js';
 import { factsOf, feedAt, press, screenOf, stateAt, footerRows, headerRows, pageRows, widthOf } from './scene.js';
 
 test('states are short words at 80x24', async () => {
@@ -136,4 +137,26 @@ test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the f
   expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
   const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
   expect(headerRows(stateAt(80, 24), factsOf(more), 3)[1]).toMatch(/loss 20 %.*, 1 more fault \(press B\)/);
+});
+
+test.each([
+  ['16 at a time, 64 bytes each (b stops it)', 40, '16 at a time, 64 bytes each (b stops it)'],
+  ['16 at a time, 64 bytes each (b stops it)', 39, '16 at a time, 64 bytes each…'],
+  ['16 at a time, 64 bytes each (b stops it)', 13, '16 at a time…'],
+  ['16 at a time, 64 bytes each (b stops it)', 12, ''],
+  ['Two values in one order over multicast', 35, 'Two values in one order over…'],
+  ['decided a-value-without-any-spaces-in-it', 24, 'decided a-value-without…'],
+  ['32 pending', 9, ''],
+])('"%s" is shortened to %i columns without a broken word', (text, width, shortened) => {
+  expect(shorten(text, width)).toBe(shortened);
+});
+
+test('the header and the titles of panes end with whole words at 80x24', async () => {
+  const feed = await feedAt('multicast', 12_000);
+  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ in one order over…$/);
+  const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
+  for (let columns = 60; columns <= 80; columns++) {
+    const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[Messages]'));
+    expect(title).toMatch(/^─\[Messages\]─ [^…]*$/);
+  }
 });

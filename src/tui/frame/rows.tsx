@@ -7,7 +7,7 @@ import { memo } from 'react';
 import { printable } from '../../views/printable.js';
 import { titleRow } from '../panes/list-pane.js';
 import type { Glyphs, Look } from '../terminal/look.js';
-import { truncate, widthOf, wrapText } from '../terminal/width.js';
+import { shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 export function Rows({ rows }: { readonly rows: readonly string[] }) {
   return (
@@ -96,7 +96,7 @@ const segmentGapWidth = 2;
 /** Minimum width of a truncated text. Anything shorter would be meaningless. */
 const truncatedTextWidthMin = 16;
 
-/** Selects the segments that fit. The first segment is always shown. The last one may be cut if it is too wide. */
+/** Selects the segments that fit. The first segment is always shown. The last one may be shortened. */
 function fittingSegments(segments: readonly Segment[], columns: number): readonly Segment[] {
   const fitting: Segment[] = [];
   let room = columns;
@@ -104,8 +104,9 @@ function fittingSegments(segments: readonly Segment[], columns: number): readonl
     const safeText = printable(text);
     const width = widthOf(safeText);
     if (width === 0) continue;
-    if (fitting.length > 0 && room < Math.min(width, truncatedTextWidthMin)) break;
-    fitting.push({ text: safeText, look });
+    const shown = shorten(safeText, room, truncatedTextWidthMin);
+    if (fitting.length > 0 && shown === '') break;
+    fitting.push({ text: shown || safeText, look });
     room -= width + segmentGapWidth;
   }
   return fitting;

@@ -8,7 +8,7 @@ import { formatThousands } from '../../views/words.js';
 import { nodeLabelIn, type RunFacts } from '../facts.js';
 import type { ListSettings, State } from '../state.js';
 import { type Glyphs, accent, dim, warn, bold, inverse, type Paint } from '../terminal/look.js';
-import { alignLeft, truncate, widthOf } from '../terminal/width.js';
+import { alignLeft, shorten, truncate, widthOf } from '../terminal/width.js';
 import type { OlderItems } from '../time/whole-run.js';
 import type { ListWindow } from './list-window.js';
 
@@ -162,8 +162,8 @@ export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
 export type TitlePart = { readonly text: string; readonly paint: Paint };
 
 /**
- * Paints a title row. If the row is too wide, parts are dropped from the right, but never the name. The name of the
- * focused pane is inverted and in brackets.
+ * Paints a title row. If the row is too wide, parts are shortened or dropped from the right, but never the name. The
+ * name of the focused pane is inverted and in brackets.
  */
 export function titleRow(options: {
   readonly name: string;
@@ -175,13 +175,13 @@ export function titleRow(options: {
 }): string {
   const { name, focused, parts, rightText, width, glyphs } = options;
   const { horizontalLine } = glyphs;
-  const title = truncate(focused ? `[${name}]` : ` ${name} `, width - 1);
+  const shortName = shorten(name, width - 3) || name;
+  const title = truncate(focused ? `[${shortName}]` : ` ${shortName} `, width - 1);
   let row = `${dim(horizontalLine)}${focused ? inverse(bold(title)) : bold(title)}`;
   let used = 1 + widthOf(title);
   for (const part of parts) {
-    const room = width - used - 3;
-    if (room < 4) break;
-    const text = truncate(part.text, room);
+    const text = shorten(part.text, width - used - 3);
+    if (text === '') break;
     row += `${dim(horizontalLine)} ${part.paint(text)} `;
     used += 3 + widthOf(text);
   }

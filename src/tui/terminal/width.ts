@@ -30,6 +30,21 @@ export function truncate(text: string, width: number): string {
   return `${prefixOf(safe, width - 1)}…`;
 }
 
+/**
+ * Like `truncate`, but cuts after a whole clause, or else after a whole word. Below `partialWidthMin`, a part of a
+ * clause would say too little, so the result is empty instead.
+ */
+export function shorten(text: string, width: number, partialWidthMin = 24): string {
+  const cut = truncate(text, width);
+  if (cut === printable(text)) return cut;
+  const head = printable(text).slice(0, cut.length + 1);
+  const clauses = /^(.+)(?:[,;] | \()/.exec(head)?.[1];
+  if (clauses !== undefined) return `${clauses}…`;
+  if (width < partialWidthMin) return '';
+  const space = head.lastIndexOf(' ', cut.length - 1);
+  return space > cut.length / 2 ? `${head.slice(0, space)}…` : cut;
+}
+
 /** Cuts text, or pads it at its end, to exactly `width` columns. */
 export function alignLeft(text: string, width: number): string {
   const shown = truncate(text, width);
