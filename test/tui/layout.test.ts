@@ -41,7 +41,7 @@ describe('the layout', () => {
 
   test('shows every node of run2 at 80x24 and leaves the log five lines and its title', () => {
     const layout = screenLayoutOf({ columns: 80, rows: 24, ...run2 });
-    expect(layout.nodeTable).toEqual({ shape: 'cells', rows: 11, cellsPerRow: 3 });
+    expect(layout.nodeTable).toEqual({ shape: 'cells', rows: 12, cellsPerRow: 3 });
     expect(layout.livePanes.rows).toBeGreaterThanOrEqual(6);
   });
 

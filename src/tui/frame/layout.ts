@@ -86,7 +86,9 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  const tableRows = Math.max(1, Math.min(table.rows, between - 1 - livePaneRowsMin(rows)));
+  // Cells below whole rows get column titles of their own, if one more row is free.
+  const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
+  const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {
     const room = rows - headerRows - footerRows;
     const alone = { shape: table.shape, rows: 0, cellsPerRow: cellsPerRow };

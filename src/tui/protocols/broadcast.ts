@@ -46,6 +46,11 @@ import { titleRow } from '../panes/list-pane.js';
 import { rateText } from '../panes/load-pane.js';
 import { alignLeft } from '../terminal/width.js';
 
+const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
+  ...numberColumn(...column),
+  isForClientsOrLearners: true,
+});
+
 // biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(
   [40, 80, 86,   108,   132], [
@@ -58,10 +63,10 @@ const columns = columnsByScreen(
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
   [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)], // Usually equal to the `known` column.
-  [[0, 10, 10,    10,    10], numberColumn(...broadcastCells.submitted)],
-  [[6,  6,  6,     7,     7], numberColumn(...broadcastCells.acked, () => looks.good)],
-  [[8,  8,  8,     9,     9], numberColumn(...broadcastCells.learned, () => looks.good)],
-  [[0,  0,  6,     7,     7], numberColumn(...broadcastCells.lag, () => looks.warn)],
+  [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
+  [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
+  [[8,  8,  8,     9,     9], clientOrLearnerColumn(...broadcastCells.learned, () => looks.good)],
+  [[0,  0,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.lag, () => looks.warn)],
   [[0,  0,  0,     0,     8], numberColumn('in', (node) => formatThousands(node.receivedMessages))],
   [[0,  0,  0,     0,     8], numberColumn('out', (node) => formatThousands(node.sentMessages))],
   [[0,  0,  0, '12+', '12+'], faultsColumn],

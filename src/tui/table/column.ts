@@ -16,6 +16,8 @@ export type Column = {
   /** Whether the column takes the remaining width. */
   readonly grows?: boolean;
   readonly alignRight?: boolean;
+  /** Whether only clients or learners fill the column. It is hidden while these nodes have cells instead of rows. */
+  readonly isForClientsOrLearners?: boolean;
   /** Returns the text of the cell. `width` is the width of the column. */
   text(node: NodeView, facts: RunFacts, width: number): string;
   look(node: NodeView): Look;

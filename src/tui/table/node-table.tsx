@@ -32,17 +32,21 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
   if (nodeTable.rows === 0) return null;
   const { visibleLines, linesAbove, lineCount } = tableLines(state, facts, layout);
   const protocol = protocolScreenOf(facts);
-  const columns = nodeTable.shape === 'all-cells' ? [nodesTitle] : protocol.columns(width);
+  const rowColumns = protocol
+    .columns(width)
+    .filter(({ isForClientsOrLearners }) => nodeTable.shape === 'rows' || !isForClientsOrLearners);
   const nodes = tableOrder(facts.cluster.nodes.values());
   const cellWidth = cellWidthOf(layout);
   const nameWidth = Math.max(nameWidthMin, ...nodes.map(({ label }) => label.length + 1));
+  const titles = (columns: readonly Column[]) =>
+    columns.map((column) => (
+      <Cell key={column.title} column={column} nameWidth={nameWidth} text={column.title} {...looks.dim} />
+    ));
   return (
     <Box flexDirection="column" height={1 + nodeTable.rows}>
       <Box paddingLeft={marginWidth}>
         <Box flexGrow={1} flexBasis={0} overflow="hidden">
-          {columns.map((column) => (
-            <Cell key={column.title} column={column} nameWidth={nameWidth} text={column.title} {...looks.dim} />
-          ))}
+          {titles(nodeTable.shape === 'all-cells' ? [nodesTitle] : rowColumns)}
         </Box>
         {visibleLines.length < lineCount && (
           <Text {...looks.dim}>
@@ -50,20 +54,23 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
           </Text>
         )}
       </Box>
-      {visibleLines.map((line) => (
-        <Box key={line[0]?.node}>
+      {visibleLines.map((line, index) => (
+        <Box key={line[0]?.node ?? 'titles'}>
+          {line.length === 0 &&
+            visibleLines[index + 1]?.map(({ node }) => (
+              <Box key={node} width={cellWidth} paddingLeft={marginWidth}>
+                {titles(cellColumns(cellWidth))}
+              </Box>
+            ))}
           {line.map((node) => {
             const isWhole = hasOwnLine(node, nodeTable);
+            const wholeColumns = node.client === null ? rowColumns : protocol.clientColumns(width);
             return (
               <NodeRow
                 key={node.node}
                 node={node}
                 facts={facts}
-                columns={
-                  isWhole
-                    ? (node.client === null ? protocol.columns : protocol.clientColumns)(width)
-                    : cellColumns(cellWidth)
-                }
+                columns={isWhole ? wholeColumns : cellColumns(cellWidth)}
                 nameWidth={nameWidth}
                 width={isWhole ? width : cellWidth}
                 pointer={node.node === state.selected ? glyphs.pointer : ' '}
@@ -95,7 +102,7 @@ const cellColumns = columnsByScreen(
   [
     [[5, 5], nameColumn],
     [[9, 17], stateColumn(cellStateText)],
-    [['1+', '1+'], textColumn('most', (node, facts) => protocolScreenOf(facts).cellText(node, facts), cellTextLook)],
+    [['1+', '1+'], textColumn('progress', (node, run) => protocolScreenOf(run).cellText(node, run), cellTextLook)],
   ],
 );
 
@@ -171,7 +178,7 @@ function stateCharacterLook(character: string): Look {
 // Scrolling of the node table: the visible nodes, and the line of each.
 
 type TableLines = {
-  /** The visible lines. They include the line of the selected node. */
+  /** The visible lines. They include the line of the selected node. An empty line holds the titles of the cells. */
   readonly visibleLines: readonly (readonly NodeView[])[];
   readonly linesAbove: number;
   readonly lineCount: number;
@@ -181,6 +188,8 @@ function tableLines(state: State, facts: RunFacts, { nodeTable }: Layout): Table
   const nodes = tableOrder(facts.cluster.nodes.values());
   const lines = nodes.filter((node) => hasOwnLine(node, nodeTable)).map((node) => [node]);
   const cells = nodes.filter((node) => !hasOwnLine(node, nodeTable));
+  if (nodeTable.shape === 'cells' && lines.length + Math.ceil(cells.length / nodeTable.cellsPerRow) < nodeTable.rows)
+    lines.push([]);
   for (let index = 0; index < cells.length; index += nodeTable.cellsPerRow)
     lines.push(cells.slice(index, index + nodeTable.cellsPerRow));
   const selected = lines.findIndex((line) => line.some(({ node }) => node === state.selected));
