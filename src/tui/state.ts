@@ -418,7 +418,7 @@ export function initialState(options: {
     },
     slots: { isShown: false, follow: true },
     diagram: { isShown: false, follow: true, showsAllColumns: false },
-    messages: { follow: true, filter: '', search: '', wrap: false },
+    messages: { follow: true, filter: '', search: '', wrap: true },
     isMouseEnabled: false,
     notice: null,
     backgroundSearch: null,

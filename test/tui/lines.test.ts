@@ -103,7 +103,7 @@ describe('keys that act only on the focused pane', () => {
     expect([first, next].map((each) => each?.message.type)).toEqual(['promise', 'promise']);
     expect(next?.id).toBeLessThan(first?.id ?? 0);
     expect(store.panes.eventLog.chosen).toBeNull();
-    expect(press(store, 'w').state).toMatchObject({ eventLog: { wrap: true }, messages: { wrap: true } });
+    expect(press(store, 'w').state).toMatchObject({ eventLog: { wrap: true }, messages: { wrap: false } });
   });
 });
 

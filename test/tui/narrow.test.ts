@@ -65,9 +65,12 @@ test.each([80, 100])('a long value does not touch the outcome column at %i colum
   const feed = await feedAt('run', 30_000, [
     { atMs: 100, request: { type: 'propose', value, proposer: null, client: null } },
   ]);
-  const text = screenOf(stateAt(columns, 40, { focus: 'messages' }), feed).join('\n');
-  expect(text).toMatch(/… delivered/);
-  expect(text).not.toMatch(/\Sdelivered/);
+  const state = stateAt(columns, 40, { focus: 'messages' });
+  const wrapped = screenOf(state, feed).join('\n');
+  expect(wrapped).toMatch(/delivered.*\n.* {10}\S+(?:-for-it|-col\S*) *$/m);
+  const cut = screenOf(press(state, factsOf(feed), 'w').state, feed).join('\n');
+  expect(cut).toMatch(/… delivered/);
+  expect(wrapped + cut).not.toMatch(/\Sdelivered/);
 });
 
 test('an empty log pane names the level or filter that hides its lines', async () => {
@@ -169,4 +172,16 @@ test('clients and learners have column titles of their own at 80x24', async () =
     '   c1   up               100/100 acked     c2   up               100/100 acked',
     '   l1   up               200 learned       l2   up               200 learned',
   ]);
+});
+
+test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48, 100x30 or 80x24', async (preset) => {
+  for (const atMs of [4_000, 9_000]) {
+    const feed = await feedAt(preset, atMs);
+    for (const state of [stateAt(160, 48), stateAt(100, 30), stateAt(80, 24, { focus: 'messages' })]) {
+      const rows = screenOf(state, feed);
+      const pane = rows.slice(rows.findIndex((row) => row.includes('Messages'))).map((row) => row.split('│').at(-1));
+      expect(pane.join('\n')).toContain('→');
+      expect(pane.join('\n')).not.toContain('…');
+    }
+  }
 });

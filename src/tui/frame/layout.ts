@@ -148,7 +148,7 @@ function arrangeLivePanes(
   rows: number,
 ): Pick<Layout['livePanes'], 'arrangement' | 'eventLogColumns' | 'eventLogRows'> {
   if (columns >= 100) {
-    const messageColumns = Math.min(66, Math.floor(columns * 0.45));
+    const messageColumns = Math.min(90, Math.floor(columns * 0.45));
     return { arrangement: 'beside', eventLogColumns: columns - messageColumns - 1, eventLogRows: rows };
   }
   if (rows >= 16) return { arrangement: 'stacked', eventLogColumns: columns, eventLogRows: Math.ceil(rows * 0.6) };

@@ -5,6 +5,7 @@ import { unreachable } from '../../paxos/effect.js';
 import { isBroadcastMessage, isLogMessage, type Message } from '../../paxos/message.js';
 import { slotMessageParts, messageName, isRoutineMessage } from '../../views/message-words.js';
 import { hostedMessageParts } from '../../views/hosted-words.js';
+import { slotWords } from '../../views/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/messages.js';
@@ -21,13 +22,17 @@ import {
   type WindowPaneOptions,
   noMessagesText,
 } from './list-pane.js';
+import { paragraphRows } from '../frame/rows.js';
 import { protocolScreenOf } from '../protocols.js';
 import type { State } from '../state.js';
-import { alignLeft, alignRight, stylePattern, wrapText } from '../terminal/width.js';
-import type { ListWindow } from './list-window.js';
+import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../terminal/width.js';
 
 const typeColumnWidth = 12;
 const stateColumnWidth = 11;
+/** Minimum width for wrapping a value in its column. In a narrower column, a long value goes below its message. */
+const valueColumnWidthMin = 15;
+/** Maximum height of a wrapped value, so that one message cannot fill the pane. The selected message has no limit. */
+const valueRowsMax = 4;
 
 export function messageFilterKey({ eventLog, messages, selected }: State): string {
   return `${eventLog.level === 'debug'} ${eventLog.onlySelectedNode ? selected : ''} ${messages.filter}`;
@@ -65,11 +70,16 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   const { wrap } = state.messages;
   const { chosen } = window;
   const record = chosen === null ? (highlightedEvent?.record ?? null) : null;
-  const items = withHighlightedMessage(page.items, window, record);
-  const detailWidth = Math.max(0, ...[...items, ...page.itemsBelow].map(({ stateDetail }) => stateDetail.length));
+  const marked = record === null ? undefined : window.matchingItems().find((item) => isEventOfMessage(record, item));
+  const detailWidth = Math.max(
+    marked?.stateDetail.length ?? 0,
+    ...[...page.items, ...page.itemsBelow].map(({ stateDetail }) => stateDetail.length),
+  );
   const how = { width, detailWidth, showTimes: state.eventLog.showTimes, wrap, glyphs };
+  const heightOf = (message: MessageView): number => paintMessage(message, false, facts, how).length;
+  const items = marked === undefined ? page.items : withHighlightedMessage(page.items, marked, rows - 1, heightOf);
   const lines = window.paint({ ...page, items }, rows - 1, (message) => {
-    const painted = paintMessage(message, facts, how);
+    const painted = paintMessage(message, message === chosen, facts, how);
     const isMarked = message === chosen || (record !== null && isEventOfMessage(record, message));
     return isMarked ? painted.map((line) => inverse(line.replace(stylePattern, ''))) : painted;
   });
@@ -111,6 +121,7 @@ type MessageStyle = {
 /** Paints a message in one row, or in several if long values are wrapped. */
 function paintMessage(
   message: MessageView,
+  isChosen: boolean,
   facts: RunFacts,
   { width, detailWidth, showTimes, wrap, glyphs }: MessageStyle,
 ): readonly string[] {
@@ -125,14 +136,17 @@ function paintMessage(
   const rest = Math.max(0, width - fixed);
   // The purpose of this pane is to show the fate of messages. So the column for the fate gets its width first, and the
   // value takes the rest.
-  const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
+  const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - valueColumnWidthMin);
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
   const whole = message.stateDetail === '' ? message.state : `${message.state} (${message.stateDetail})`;
   const fate = noteColumns > 0 ? whole : message.state;
   const valueColumns = rest - fateColumns;
-  const values = wrap && valueColumns > 1 ? wrapText(shown.value, valueColumns - 1) : [shown.value];
-  const fates = wrap && fateColumns > 0 ? wrapText(whole, fateColumns) : [fate];
+  const value = isChosen ? shown.value : (briefValue(message.message) ?? shown.value);
+  const wrapValue = (columns: number) => paragraphRows(value, { columns, rowsMax: isChosen ? Infinity : valueRowsMax });
+  const isValueBelow = wrap && valueColumns < valueColumnWidthMin && value !== '' && widthOf(value) >= valueColumns;
+  const values = isValueBelow ? [] : wrap ? wrapValue(valueColumns - 1) : [value];
+  const fates = wrap && fateColumns > 0 ? wrapText(isChosen ? whole : fate, fateColumns) : [fate];
   const first =
     time +
     nodePaint(from)(alignRight(nodeLabelIn(facts, from), labelColumns)) +
@@ -145,24 +159,32 @@ function paintMessage(
     valueCell(values[0] ?? '', valueColumns) +
     messagePaint(message.state)(alignLeft(fates[0] ?? '', fateColumns));
   const more = Array.from({ length: Math.max(values.length, fates.length) - 1 }, (_, index) => {
-    const value = valueCell(values[index + 1] ?? '', valueColumns);
-    return ' '.repeat(fixed) + value + messagePaint(message.state)(alignLeft(fates[index + 1] ?? '', fateColumns));
+    const cell = valueCell(values[index + 1] ?? '', valueColumns);
+    return ' '.repeat(fixed) + cell + messagePaint(message.state)(alignLeft(fates[index + 1] ?? '', fateColumns));
   });
-  return [first, ...more];
+  const indent = 2 * labelColumns + 2;
+  const below = isValueBelow ? wrapValue(width - indent).map((row) => alignLeft(' '.repeat(indent) + row, width)) : [];
+  return [first, ...more, ...below];
 }
 
-/**
- * Keeps the message of the viewed event visible. If this message has scrolled off the top, it replaces the first row.
- */
+/** Names only the slots of an accept for several slots, since their values would take many rows for each receiver. */
+const briefValue = (message: Message): string | null =>
+  message.type === 'slot-accept' && message.values.length > 1 ? slotWords(message.first, message.values.length) : null;
+
+/** Keeps the message of the viewed event visible. If it has scrolled off the top, it replaces the first rows. */
 function withHighlightedMessage(
   items: readonly MessageView[],
-  window: ListWindow<MessageView>,
-  record: TraceRecord | null,
+  marked: MessageView,
+  rows: number,
+  heightOf: (message: MessageView) => number,
 ): readonly MessageView[] {
-  if (record === null) return items;
-  const first = items[0]?.id ?? 0;
-  const marked = window.matchingItems().find((message) => message.id < first && isEventOfMessage(record, message));
-  return marked === undefined ? items : [marked, ...items.slice(1)];
+  const newer = items.filter(({ id }) => id > marked.id);
+  let room = rows - heightOf(marked);
+  const lastHidden = newer.findLastIndex((message) => {
+    room -= heightOf(message);
+    return room < 0;
+  });
+  return lastHidden === -1 && marked.id >= (items[0]?.id ?? 0) ? items : [marked, ...newer.slice(lastHidden + 1)];
 }
 
 /** Whether the event sent the message or decided its fate. */
@@ -198,10 +220,10 @@ function messageCellsOf(message: Message, ballotText: BallotFormatter): MessageC
     }
     case 'token':
     case 'token-ack':
-      return { type, ballot: '', value: `of ${message.candidate}` };
+      return { type, ballot: '', value: `for node ${message.candidate}` };
     case 'role':
     case 'start':
-      return { type, ballot: '', value: `leader ${message.leader}` };
+      return { type, ballot: '', value: `node ${message.leader} won` };
     case 'role-ack':
     case 'start-ack':
     case 'start-query':
@@ -221,7 +243,7 @@ function messageCellsOf(message: Message, ballotText: BallotFormatter): MessageC
     case 'decision':
       return { type, ballot: ballotText(message.proposal.ballot), value: message.proposal.value };
     case 'rejected':
-      return { type, ballot: ballotText(message.ballot), value: `for ${ballotText(message.promised)}` };
+      return { type, ballot: ballotText(message.ballot), value: `promised ${ballotText(message.promised)}` };
     default:
       return unreachable(message);
   }
