@@ -182,9 +182,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'leader',
     text:
-      'The one proposer that starts ballots while the others hold back (the "leader" of a ring election is ' +
-      'different: it only assigns the roles, and may be a learner). A leader speeds up progress, but safety does not ' +
-      'depend on it: with two leaders, or none, nothing wrong is decided.',
+      'The one proposer or replica that starts ballots while the others hold back. A leader speeds up progress, but ' +
+      'safety does not depend on it: with two leaders, or none, nothing wrong is decided.',
     screenLocation: 'node table of a replicated log, where L marks the leader',
     searchWords: 'difference between a proposer and a leader',
   },

@@ -97,10 +97,10 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'resends a leader election message, because the next node did not answer',
+  'token-resend': 'resends an election message, because the next node did not answer',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'won the leader election, and resends the result to the nodes that have not confirmed it',
-  'start-query': 'asks whether the leader election is over, since Paxos starts only after it',
+  'announce-resend': 'won the ring election, and resends the result to the nodes that have not confirmed it',
+  'start-query': 'asks whether the ring election is over, since Paxos starts only after it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',

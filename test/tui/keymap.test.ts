@@ -127,7 +127,7 @@ describe('the help', () => {
   test.each([
     ...['history', 'member', 'cas', 'pending', 'throughput', 'latency', 'invoked', 'executed', 'redirect', 'pid'],
     ...['bootstrap-probe', 'bootstrap-empty', 'atomic broadcast', 'multicast', 'acked', 'acks', 'catching up'],
-    ...['catch-up', 'no receiver', '1 check pending', 'START', 'known', 'elected leader'],
+    ...['catch-up', 'no receiver', '1 check pending', 'START', 'known'],
   ])('has an entry for "%s"', (word) => {
     expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
   });

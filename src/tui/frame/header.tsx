@@ -278,7 +278,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
-    return { text: `${viewedEventText(facts)}Electing a leader ...`, look: looks.dim, isUrgent: false };
+    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
+    return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
   }
   // Nobody can propose a value during a lecture, so the advice to propose one is left out.
   const isUselessAdvice = state.guide?.isLecture === true && isObstacle(verdict.stuck, 'noValue');

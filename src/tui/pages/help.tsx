@@ -105,13 +105,7 @@ const symbolHelp: readonly HelpLine[] = [
     keys: 'E',
     text:
       'the node that was elected to assign the roles: proposer, acceptor or learner. This "ring election" takes ' +
-      'place before Paxos starts, and is not part of Paxos',
-  },
-  {
-    keys: 'elected leader',
-    text:
-      'the winner of the ring election, marked "E". The event log calls it "leader", but it only assigns the roles. ' +
-      'It is not the leader of Paxos that starts ballots, and may be a learner',
+      'place before Paxos starts, and is not part of Paxos. Its winner is not a leader, and may be a learner',
   },
   {
     keys: 'START',

@@ -31,7 +31,7 @@ export type DiagramNames = ProtocolWords & {
 
 type ProtocolWords = {
   valueText(value: string): string;
-  /** The words after "leads", as in "r0 leads from now on" or "p0 leads the election". */
+  /** The words after the elected node, as in "r0 leads from now on" or "p0 wins the election". */
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
@@ -144,7 +144,7 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
 export function turningPointWords(turn: ClusterChange, diagramNames: DiagramNames): string {
   return turn.type === 'chosen'
     ? diagramNames.chosenText(turn, diagramNames)
-    : `${diagramNames.label(turn.node)} leads ${diagramNames.leadershipPhrase}`;
+    : `${diagramNames.label(turn.node)} ${diagramNames.leadershipPhrase}`;
 }
 
 const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): string =>
@@ -236,7 +236,7 @@ function messageAction(
 
 const logProtocolWords: ProtocolWords = {
   valueText: (value) => formatBatch(value, ({ operation }) => shortOperation(operation)),
-  leadershipPhrase: 'from now on',
+  leadershipPhrase: 'leads from now on',
   chosenText: chosenSlotsText,
   addSentMessages,
 };
@@ -244,7 +244,7 @@ const logProtocolWords: ProtocolWords = {
 const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
   decrees: {
     valueText: (value) => value,
-    leadershipPhrase: 'the election',
+    leadershipPhrase: 'wins the election',
     chosenText: chosenDecreeText,
     addSentMessages: (_, told) => told,
   },

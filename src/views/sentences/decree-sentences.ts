@@ -115,9 +115,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(
-    `is told by the elected leader, ${label(message.leader)}, which nodes are proposers, acceptors and learners`,
-  );
+  return debug(`is told by ${label(message.leader)}, the election's winner, which node has which role`);
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
@@ -129,10 +127,10 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'elected':
       return info(`wins election ${effect.election}: no node in the ring has a higher id`);
     case 'started':
-      // Every node receives the same message, so only the leader logs it at level info.
+      // Every node receives the same message, so only the winner logs it at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`gets no answer from ${label(effect.node)} during the leader election, and skips that node`);
+      return warning(`gets no answer from ${label(effect.node)} during the ring election, and skips that node`);
     case 'preempted':
       return info(
         `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
@@ -329,7 +327,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`asks ${formatNodes(to, label)} whether a leader is elected yet; Paxos starts only after that`);
+      return debug(`asks ${formatNodes(to, label)} whether the ring election is over; Paxos starts only after that`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -339,14 +337,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)} as leader`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)}`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `nominates itself as leader, and sends the nomination (a "token") to its neighbour ${next}`
-    : `tells ${next} that ${label(candidate)} is nominated as leader; the node with the highest id will win`;
+    ? `nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour ${next}`
+    : `tells ${next} that ${label(candidate)} is nominated to assign the roles; the node with the highest id will win`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

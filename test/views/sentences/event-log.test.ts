@@ -98,17 +98,17 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 nominates itself as leader, and sends the nomination (a "token") to its neighbour p0',
+      'l5 nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 tells p1 that l5 is nominated as leader; the node with the highest id will win',
-      'p0 nominates itself as leader, and sends the nomination (a "token") to its neighbour p1',
-      'p1 does not pass on the nomination of p0 as leader, since p1 has a higher id and the highest id wins',
+      'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
+      'p0 nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour p1',
+      'p1 does not pass on the nomination of p0, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
       'p1 wins election 1: no node in the ring has a higher id',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 tells p1 that l5 is nominated as leader; the node with the highest id will win',
+      'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
       'p1 wins election 1: no node in the ring has a higher id',
       'p1 gives p0 their roles',
     ]);
@@ -128,7 +128,7 @@ describe('the election', () => {
   test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1 during the leader election, and skips that node');
+    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1 during the ring election, and skips that node');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
@@ -143,7 +143,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 the decision: x', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['asks a2 whether a leader is elected yet; Paxos starts only after that', { type: 'start-query' }],
+    ['asks a2 whether the ring election is over; Paxos starts only after that', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
