@@ -19,6 +19,8 @@ const innermostScopes: readonly KeyScope[] = [
   'friends',
 ];
 
+const promptScopes: readonly KeyScope[] = ['help', 'input', 'question'];
+
 /** Returns the keys that have more than one binding in `table`. */
 function doubled(table: readonly KeyBinding[]): readonly string[] {
   const keys = table.flatMap((binding) => binding.keys);
@@ -93,15 +95,27 @@ describe('the table of keys', () => {
 });
 
 describe('the help', () => {
-  test('names every binding', () => {
+  test('names every binding, except those of questions and of the input line', () => {
     const texts = (['home', 'run', 'play'] as const).flatMap((screen) => helpLines('', screen).map(({ text }) => text));
-    expect(keyBindings.filter(({ label }) => label !== null && !texts.includes(label))).toEqual([]);
+    const meanings = texts.flatMap((text) => text.split('\n'));
+    const listed = bindingsInScopes([
+      ...innermostScopes.filter((scope) => !promptScopes.includes(scope)),
+      'guide',
+      'evidence',
+    ]);
+    expect(listed.filter(({ label }) => label !== null && !meanings.some((text) => text.endsWith(label)))).toEqual([]);
   });
 
-  test.each(['home', 'run', 'play'] as const)('lists each key of the %s once', (screen) => {
-    const own = bindingsInScopes([screen, 'everywhere']).flatMap(({ label }) => label ?? []);
-    const keys = helpLines('', screen).flatMap((line) =>
-      own.includes(line.text) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
+  test.each([
+    ['home', []],
+    ['play', []],
+    ['run', []],
+    ['run', ['evidence']],
+    ['run', ['guide']],
+  ] as const)('lists each key of the %s screen once, with %j first', (screen, first) => {
+    const labels = keyBindings.flatMap(({ label }) => label ?? []);
+    const keys = helpLines('', screen, first).flatMap((line) =>
+      labels.some((label) => line.text.endsWith(label)) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
     );
     expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
   });
@@ -132,8 +146,12 @@ describe('the help', () => {
     expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
   });
 
-  test.each(['home', 'run'] as const)('lists Enter once among the keys of pages on the %s screen', (screen) => {
-    expect(helpLines('pages close', screen).filter(({ keys }) => keys === 'Enter')).toHaveLength(1);
+  test('says what a key does in each view', () => {
+    expect(helpLines('gracefully')[1]?.text.split('\n')).toEqual([
+      'stop the selected node gracefully',
+      'In the faults panel: remove the selected fault',
+      'In the list of held messages: drop the selected message',
+    ]);
   });
 
   test('is searched by all words that are typed', () => {

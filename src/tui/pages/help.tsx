@@ -37,7 +37,8 @@ export function Help({ query, offset, screen, scopes, columns, rows, glyphs }: H
     <ScrollingRows title="Help" head={typed} columns={columns} rows={rows} offset={offset} glyphs={glyphs}>
       {lines.length === 0
         ? [<Line key="" text="  Nothing here matches." {...looks.dim} />]
-        : lines.map((line) => <HelpRow key={`${line.keys} ${line.text}`} line={line} columns={columns} />)}
+        : // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
+          lines.map((line, index) => <HelpRow key={index} line={line} columns={columns} />)}
     </ScrollingRows>
   );
 }
@@ -48,7 +49,7 @@ const keyColumnWidth = (columns: number): number => (columns < 60 ? 8 : 22);
 function wrappedHelpLine({ keys, text }: HelpLine, columns: number): readonly HelpLine[] {
   if (keys === '') return [{ keys, text }];
   const width = keyColumnWidth(columns);
-  const texts = text === '' ? [] : wrapText(text, columns - width - 3);
+  const texts = text === '' ? [] : text.split('\n').flatMap((part) => wrapText(part, columns - width - 3));
   if (text !== '' && widthOf(keys) < width) return texts.map((row, at) => ({ keys: at === 0 ? keys : ' ', text: row }));
   return [
     ...wrapText(keys, columns - 5).map((row, at) => ({ keys: at === 0 ? row : `  ${row}`, text: '' })),
@@ -315,12 +316,12 @@ export function helpLines(
 
 /**
  * The groups of keys that each screen's help lists. They include the keys of views that open from that screen. The
- * playground lists only its own keys, since pages, prompts and the input line give many of them a second meaning.
+ * playground lists only its own keys, since pages give many of them a second meaning. Questions name their own keys.
  */
 const keyScopesByScreen = {
-  home: ['home', 'everywhere', 'help', 'input', 'question'],
+  home: ['home', 'everywhere'],
   play: ['play', 'in-flight', 'friends', 'everywhere'],
-  run: ['guide', 'evidence', 'run', 'node', 'pages', 'faults', 'held', 'everywhere', 'help', 'input', 'question'],
+  run: ['guide', 'evidence', 'run', 'node', 'pages', 'faults', 'held', 'everywhere'],
 } as const satisfies { readonly [screen: string]: readonly KeyScope[] };
 
 /** Lists the keys of a binding. Punctuation marks are quoted, so that they do not look like separators. */
@@ -333,24 +334,57 @@ function keysText(keys: readonly string[]): string {
 
 type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine[] };
 
+const typingHelp: HelpSection = {
+  heading: 'While typing',
+  lines: [
+    { keys: 'completion', text: 'Tab completes the last word; Up and Down bring back earlier input' },
+    {
+      keys: 'editing',
+      text: 'as in a shell: ctrl-a and ctrl-e go to the start and end; ctrl-w deletes a word, ctrl-u all to the left',
+    },
+  ],
+};
+
+/** The views that open from a run, and give some keys another meaning. */
+const viewNames: { readonly [Scope in KeyScope]?: string } = {
+  faults: 'In the faults panel',
+  held: 'In the list of held messages',
+  pages: 'On a page',
+  evidence: 'In the evidence of a violation',
+  guide: 'In a guided run',
+};
+
 /**
- * The key bindings of a screen. A binding that means the same in several places is listed once. The keys for a
- * violation's evidence come first while the evidence is open, and last otherwise. The same goes for the keys of a
- * step-by-step guide.
+ * The keys of a screen, each in one line. If a key has other meanings in other views, its line lists them too. The keys
+ * of the views in `first` come first.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
-  const lines = new Map<string, HelpLine & { readonly heading: string }>();
-  const rank = ({ scopes: [scope = 'run'] }: KeyBinding): number =>
-    first.includes(scope) ? -1 : scope === 'evidence' || scope === 'guide' ? 1 : 0;
-  for (const { heading, keys, label, hint, scopes: held } of keyBindings.toSorted((a, b) => rank(a) - rank(b))) {
-    if (label === null || lines.has(label) || !held.some((scope) => scopes.includes(scope))) continue;
-    lines.set(label, { heading, keys: keysText(keys), text: label, hint });
+  const viewsOf = (binding: KeyBinding) => binding.scopes.filter((scope) => scopes.includes(scope));
+  const rank = (binding: KeyBinding): number =>
+    viewsOf(binding).some((view) => first.includes(view)) ? -1 : +viewsOf(binding).every((view) => view in viewNames);
+  const lines: { heading: string; keys: readonly string[]; texts: string[]; hint: string }[] = [];
+  const labels = new Set<string>();
+  for (const binding of keyBindings.toSorted((a, b) => rank(a) - rank(b))) {
+    const { keys, label, hint } = binding;
+    const [view] = viewsOf(binding);
+    if (label === null || view === undefined || labels.has(label)) continue;
+    labels.add(label);
+    const place = rank(binding) === 1 ? viewNames[view] : undefined;
+    for (const line of lines) {
+      const shared = line.keys.filter((key) => keys.includes(key));
+      const which = shared.length < line.keys.length ? ` (${keysText(shared)})` : '';
+      if (shared.length > 0) line.texts.push(`${place ?? 'Elsewhere'}${which}: ${label}`);
+    }
+    const unlisted = keys.filter((key) => !lines.some((line) => line.keys.includes(key)));
+    const [heading, text] = place === undefined ? [binding.heading, label] : ['Other views', `${place}: ${label}`];
+    if (unlisted.length > 0) lines.push({ heading, keys: unlisted, texts: [text], hint });
   }
-  const all = [...lines.values()];
-  return [...new Set(all.map(({ heading }) => heading))].map((heading) => ({
+  return [...new Set(lines.map(({ heading }) => heading))].map((heading) => ({
     heading,
-    lines: all.filter((line) => line.heading === heading),
+    lines: lines
+      .filter((line) => line.heading === heading)
+      .map(({ keys, texts, hint }) => ({ keys: keysText(keys), text: texts.join('\n'), hint })),
   }));
 }
 
@@ -367,7 +401,7 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   };
   if (screen === 'play') return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms];
   return [
-    ...(screen === 'home' ? [terms, ...keys] : [...keys, terms]),
+    ...(screen === 'home' ? [terms, ...keys, typingHelp] : [...keys, typingHelp, terms]),
     {
       heading: 'Commands (type : first)',
       lines: commandUsage.map((form) => ({ keys: form, text: commandNotes.get(form) ?? faultUsageNote(form) })),
