@@ -227,6 +227,14 @@ function messageAction(
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
       return `asks for decisions, starting at slot ${message.from}`;
+    case 'pre-vote':
+      return 'asks whether the others still hear a leader (pre-vote)';
+    case 'pre-vote-reply':
+      return `replies that it hears ${message.hearsLeader ? 'a' : 'no'} leader`;
+    case 'bootstrap-probe':
+      return 'asks whether a cluster exists already';
+    case 'bootstrap-empty':
+      return 'replies that it knows of no cluster';
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:
