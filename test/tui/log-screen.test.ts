@@ -79,7 +79,7 @@ describe('a screen of a log', () => {
       hadFaults: true,
     };
     const rows = trafficRows(factsOf(whole, { traffic }), 120, 3, unicodeGlyphs).join('\n').replace(stylePattern, '');
-    expect(rows).toMatch(/145 operations\/s .* most 145\/s/);
+    expect(rows).toMatch(/145 operations\/s .* peak 145\/s/);
   });
 
   test('shows that there is no leader after the leader exits', () => {

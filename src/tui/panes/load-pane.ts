@@ -45,7 +45,7 @@ const stopLoadCommand: ScreenCommand = {
 const startLoadCommand = (workload: LoadWorkload, client: NodeId | null, who: string): ScreenCommand => ({
   type: 'request',
   request: { type: 'load', client, workload },
-  doneText: `A load from ${who}: ${workloadWords(workload)}.`,
+  doneText: `Load started on ${who}: ${workloadWords(workload)}.`,
 });
 
 /** Parses "load 100 64b 20% c3", with its parts in any order, or "load off". */
@@ -119,7 +119,7 @@ export function throughputRows(
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
   // `rates` contains only complete seconds, but the current second may have the highest rate.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
-  const most = peak === 0 ? '' : `most ${formatThousands(peak)}/s`;
+  const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);
   if (rows === 1) return [throughput];
   const slow = seconds.map(({ p99Us }) => p99Us ?? 0);
@@ -131,7 +131,7 @@ export function throughputRows(
           'latency',
           `p50 ${latencyText(now.p50Us)}, p99 ${latencyText(now.p99Us ?? 0)}`,
           sparkline(slow, columns, glyphs),
-          worst === 0 ? '' : `p99 to ${latencyText(worst)}`,
+          worst === 0 ? '' : `peak p99 ${latencyText(worst)}`,
           width,
         );
   return [title, throughput, ...(rows > 2 ? [latency] : [])].slice(0, rows);
