@@ -37,7 +37,7 @@ export type NodeView = {
   readonly hasOriginalDisk: boolean;
   /** The current ballot of the proposer. This field and the next ones are about the current decree. */
   readonly ballot: Ballot | null;
-  /** The phase of the ballot: 'preparing', 'accepting', 'backing off', 'chosen', or empty. */
+  /** The ballot's phase: 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another won), or empty. */
   readonly ballotPhase: string;
   readonly promisedBallot: Ballot | null;
   readonly acceptedProposal: Proposal | null;

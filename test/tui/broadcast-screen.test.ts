@@ -108,7 +108,7 @@ describe('the page of a node', () => {
     expect(pageText(a1)).toMatch(
       /voting +this acceptor is a member, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
     );
-    expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +nothing/);
+    expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +no\n/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
   });
 });

@@ -189,3 +189,22 @@ test('the winner of the ring election has a mark of its own, and the leader of a
   expect([await marksOf('run2'), await marksOf('replicas')]).toEqual([['E'], ['L']]);
   expect(helpLines('ring election').map(({ keys }) => keys)).toContain('E');
 });
+
+test('a ballot that lost is not called chosen, and the page of a node has only the rows of its role', async () => {
+  const facts = factsOf(await feedAt('run2', 20_000));
+  const rowsOf = (node: number) =>
+    currentPage(press(stateAt(80, 24, { selected: nodeId(node) }), facts, 'enter').state, facts)?.rows ?? [];
+  const ballots = [0, 1, 2].map((node) => rowsOf(node).find(({ name }) => name === 'ballot')?.text);
+  expect(ballots).toEqual(['2.p0 (given up)', '2.p1 (given up)', '1.p2 (chosen)']);
+  const namesOf = (node: number) =>
+    rowsOf(node).flatMap(({ name }) => /^(?:ballot|promised|accepted|request)$/.exec(name) ?? []);
+  expect([0, 3, 6, 11].map(namesOf)).toEqual([['ballot'], ['promised', 'accepted'], [], ['request']]);
+});
+
+test('the diagram describes the first messages of a replicated log in sentences', async () => {
+  const feed = await feedAt('replicas', 3_000);
+  const text = screenOf(press(stateAt(160, 60), factsOf(feed), '5').state, feed).join('\n');
+  expect(text).toContain('r0 asks whether a cluster exists already');
+  expect(text).toContain('r1 replies that it knows of no cluster');
+  expect(text).toContain('r1 replies that it hears no leader');
+});

@@ -173,7 +173,7 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
     pageRow(
       'behind',
       behind === 0
-        ? 'nothing'
+        ? 'no'
         : `has yet to print ${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
     ),
     pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),

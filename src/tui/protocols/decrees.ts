@@ -121,6 +121,11 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
     ? 'wiped: the node lost its promises, so it neither votes nor proposes'
     : 'the original one';
+  const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
+  const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
+  const promised =
+    node.promisedBallot === null ? 'nothing' : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`;
+  const accepted = decreeCells.accepted[1](node, facts);
   return {
     roleRows: [
       pageRow(
@@ -137,24 +142,11 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     ],
     stateRows: [
       pageRow(`decree ${facts.cluster.decree}`, ''),
-      pageRow(
-        'ballot',
-        node.ballot === null
-          ? 'none: this node has not proposed'
-          : `${formatBallotIn(facts, node.ballot)} ${node.ballotPhase}`,
-      ),
-      pageRow(
-        'promised',
-        node.promisedBallot === null
-          ? 'nothing'
-          : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
-      ),
-      pageRow(
-        'accepted',
-        node.acceptedProposal === null
-          ? decreeCells.accepted[1](node, facts) || 'nothing'
-          : formatProposalIn(facts, node.acceptedProposal),
-      ),
+      ...(node.roles.includes('proposer') ? [pageRow('ballot', ballot)] : []),
+      ...(node.roles.includes('acceptor')
+        ? [pageRow('promised', promised), pageRow('accepted', accepted || 'nothing')]
+        : []),
+      ...(node.roles.includes('client') && accepted !== '' ? [pageRow('request', accepted)] : []),
       pageRow(
         'decided',
         node.decidedProposal === null

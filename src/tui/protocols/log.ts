@@ -203,7 +203,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
   const behind =
-    lag === 0 ? 'nothing' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which it is fetching' : ''}`;
+    lag === 0 ? 'no' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which it is fetching' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),
