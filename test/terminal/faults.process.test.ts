@@ -43,7 +43,7 @@ describe('run3 at 80 x 24', () => {
     await terminal.until(/1 fault \(press B\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/undecided .*1 fault \(press B\) +\d+ held \(h\)/);
+    await terminal.until(/1 fault \(press B\) +\d+ held \(h\) +undecided/);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -52,7 +52,7 @@ describe('run3 at 80 x 24', () => {
     terminal.press('\r');
     await terminal.until(/^ Delivered: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
-    await terminal.until(/decree 1 [\s\S]*undecided +1 fault \(press B\)/);
+    await terminal.until(/decree 1 [\s\S]*1 fault \(press B\) +undecided/);
   });
 
   test('once the network is healed, a decision follows', async () => {

@@ -79,7 +79,7 @@ describe('Enter', () => {
 
 test('log messages have the names from the papers, and the filter also accepts recorded names', async () => {
   const store = press(open(120, 36, await feedAt('replicas', 20_000)), '3', 'f', ...'p2a', 'enter', 'enter');
-  expect(rowsOf(store).join('\n')).toMatch(/r0→ r1 +accept +1\.r0 +slot \d/);
+  expect(rowsOf(store).join('\n')).toMatch(/r0→ r1 +accept +1\.r0 .*\n.* slot \d/);
   expect(pageText(store)).toMatch(/^message +accept 1\.r0 slot \d.*; "p2a" in recordings$/m);
 });
 

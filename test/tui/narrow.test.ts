@@ -67,7 +67,7 @@ test.each([80, 100])('a long value does not touch the outcome column at %i colum
   ]);
   const state = stateAt(columns, 40, { focus: 'messages' });
   const wrapped = screenOf(state, feed).join('\n');
-  expect(wrapped).toMatch(/delivered.*\n.* {10}\S+(?:-for-it|-col\S*) *$/m);
+  expect(wrapped).toMatch(/delivered.*\n.* {10}a-value-that-is-so-long/);
   const cut = screenOf(press(state, factsOf(feed), 'w').state, feed).join('\n');
   expect(cut).toMatch(/… delivered/);
   expect(wrapped + cut).not.toMatch(/\Sdelivered/);
@@ -184,4 +184,10 @@ test.each(['replicas', 'multicast', 'run2'])('no message of %s is cut at 160x48,
       expect(pane.join('\n')).not.toContain('…');
     }
   }
+});
+
+test('a delayed message says "delayed" once', async () => {
+  const feed = await feedAt('replicas', 1_000);
+  Object.assign(feed.messages.messages.at(-1) ?? {}, { state: 'delayed', stateDetail: 'delayed by 5 ms' });
+  expect(screenOf(stateAt(160, 48), feed).join('\n')).toMatch(/ delayed by 5 ms/);
 });

@@ -197,7 +197,7 @@ test('a ballot that lost is not called chosen, and the page of a node has only t
   const ballots = [0, 1, 2].map((node) => rowsOf(node).find(({ name }) => name === 'ballot')?.text);
   expect(ballots).toEqual(['2.p0 (given up)', '2.p1 (given up)', '1.p2 (chosen)']);
   const namesOf = (node: number) =>
-    rowsOf(node).flatMap(({ name }) => /^(?:ballot|promised|accepted|request)$/.exec(name) ?? []);
+    rowsOf(node).flatMap(({ name }) => /^(?:ballot|promised|accepted|request)$/.exec(name ?? '') ?? []);
   expect([0, 3, 6, 11].map(namesOf)).toEqual([['ballot'], ['promised', 'accepted'], [], ['request']]);
 });
 

@@ -29,8 +29,6 @@ import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../termi
 
 const typeColumnWidth = 12;
 const stateColumnWidth = 11;
-/** Minimum width for wrapping a value in its column. In a narrower column, a long value goes below its message. */
-const valueColumnWidthMin = 15;
 /** Maximum height of a wrapped value, so that one message cannot fill the pane. The selected message has no limit. */
 const valueRowsMax = 4;
 
@@ -136,16 +134,20 @@ function paintMessage(
   const rest = Math.max(0, width - fixed);
   // The purpose of this pane is to show the fate of messages. So the column for the fate gets its width first, and the
   // value takes the rest.
-  const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - valueColumnWidthMin);
+  const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
-  const whole = message.stateDetail === '' ? message.state : `${message.state} (${message.stateDetail})`;
-  const fate = noteColumns > 0 ? whole : message.state;
+  const { state, stateDetail } = message;
+  const whole =
+    stateDetail === '' || stateDetail.startsWith(state) ? stateDetail || state : `${state} (${stateDetail})`;
+  const fate = noteColumns > 0 ? whole : state;
   const valueColumns = rest - fateColumns;
   const value = isChosen ? shown.value : (briefValue(message.message) ?? shown.value);
-  const wrapValue = (columns: number) => paragraphRows(value, { columns, rowsMax: isChosen ? Infinity : valueRowsMax });
-  const isValueBelow = wrap && valueColumns < valueColumnWidthMin && value !== '' && widthOf(value) >= valueColumns;
-  const values = isValueBelow ? [] : wrap ? wrapValue(valueColumns - 1) : [value];
+  // A value that is too long for its column starts in the next row, where it can also use the columns to its left.
+  const indent = 2 * labelColumns + 2;
+  const below = { columns: width - fateColumns - indent - 1, rowsMax: isChosen ? Infinity : valueRowsMax };
+  const isBelow = wrap && value !== '' && widthOf(value) >= valueColumns;
+  const values = isBelow ? ['', ...paragraphRows(value, below)] : [value];
   const fates = wrap && fateColumns > 0 ? wrapText(isChosen ? whole : fate, fateColumns) : [fate];
   const first =
     time +
@@ -157,14 +159,12 @@ function paintMessage(
       ? alignLeft(shown.type, ownTypeColumns + ballotColumns)
       : alignLeft(shown.type, ownTypeColumns) + alignLeft(shown.ballot, ballotColumns)) +
     valueCell(values[0] ?? '', valueColumns) +
-    messagePaint(message.state)(alignLeft(fates[0] ?? '', fateColumns));
+    messagePaint(state)(alignLeft(fates[0] ?? '', fateColumns));
   const more = Array.from({ length: Math.max(values.length, fates.length) - 1 }, (_, index) => {
-    const cell = valueCell(values[index + 1] ?? '', valueColumns);
-    return ' '.repeat(fixed) + cell + messagePaint(message.state)(alignLeft(fates[index + 1] ?? '', fateColumns));
+    const cell = valueCell(' '.repeat(indent) + (values[index + 1] ?? ''), width - fateColumns);
+    return cell + messagePaint(state)(alignLeft(fates[index + 1] ?? '', fateColumns));
   });
-  const indent = 2 * labelColumns + 2;
-  const below = isValueBelow ? wrapValue(width - indent).map((row) => alignLeft(' '.repeat(indent) + row, width)) : [];
-  return [first, ...more, ...below];
+  return [first, ...more];
 }
 
 /** Names only the slots of an accept for several slots, since their values would take many rows for each receiver. */
