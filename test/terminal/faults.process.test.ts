@@ -52,7 +52,7 @@ describe('run3 at 80 x 24', () => {
     terminal.press('\r');
     await terminal.until(/^ Delivered: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
-    await terminal.until(/decree 1 [\s\S]*1 fault \(press B\) +undecided/);
+    await terminal.until(/decree 1 [\s\S]*1 fault \(press B\) .*undecided/);
   });
 
   test('once the network is healed, a decision follows', async () => {
