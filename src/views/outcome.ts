@@ -103,11 +103,11 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   // The header has room only for this short warning. The page of an acceptor explains the danger.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
   return [
+    ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
     { text: `learned ${learned}`, tone: 'accent' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),
-    ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
   ];
 }
 
