@@ -15,7 +15,7 @@ import { createMachine } from '../src/paxos/machine.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { RecordListener, Session } from '../src/schema/session.js';
 import type { TraceRecord } from '../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../src/sim/world.js';
+import { createWorld, loopbackPace } from '../src/sim/world/world.js';
 import { showDashboard } from '../src/tui/dashboard.js';
 import { print } from './figures.js';
 

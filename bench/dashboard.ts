@@ -10,7 +10,7 @@ import { createMachine } from '../src/paxos/machine.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Session } from '../src/schema/session.js';
 import type { TraceRecord } from '../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../src/sim/world.js';
+import { createWorld, loopbackPace } from '../src/sim/world/world.js';
 import { showDashboard } from '../src/tui/dashboard.js';
 import { RecordFeed } from '../src/timeline/feed.js';
 import { percentile, print } from './figures.js';

@@ -19,7 +19,7 @@ import { hardlyShown } from '../test/sim/gallery/broadcast-swarms.js';
 import { exhibitPreset } from '../test/sim/gallery/exhibit-preset.js';
 import { shownByHandAlone } from '../test/sim/gallery/log-swarm-preset.js';
 import { shrinkSeed } from '../src/sim/shrink/shrink.js';
-import { runWithRandomFaults } from '../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../src/sim/seeds/run-seed.js';
 import { median, print } from './figures.js';
 import { verdictAlone } from '../test/sim/judged.js';
 

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { randomClientId, standaloneLayout, startStandaloneNode } from '../src/by-hand/standalone-node.js';
 import { nodeId } from '../src/paxos/ballot.js';
 import { createMachine } from '../src/paxos/machine.js';
-import { createLogClient, stepLogClient } from '../src/paxos/log/client.js';
+import { createLogClient, stepLogClient } from '../src/paxos/log/client/client.js';
 import { majorityQuorums } from '../src/paxos/quorum.js';
 import { median, print } from './figures.js';
 import { batchMax } from './loaded-cluster.js';

@@ -4,18 +4,18 @@
  * the dashboard: the time until it shows the run, and the cost of reading all of it. The recording is a simulation of
  * thirty clients and three replicas. The argument is its size in MB: `-- recording 1000` writes 1 GB.
  */
-import { formatThousands } from '../src/views/words.js';
+import { formatThousands } from '../src/views/words/words.js';
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exitCodes } from '../src/cli/exit-codes.js';
+import { exitCodes } from '../src/cli/basics/exit-codes.js';
 import { createMachine } from '../src/paxos/machine.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import { recordingLine } from '../src/schema/released-names.js';
-import { createWorld, loopbackPace } from '../src/sim/world.js';
+import { createWorld, loopbackPace } from '../src/sim/world/world.js';
 import { median, print } from './figures.js';
 
 const root = process.argv[2] ?? '.';

@@ -4,7 +4,7 @@
  * heap, same number of events and records, no protocol). The variants alternate in one run and are measured in CPU
  * time, so other load on the machine affects them equally.
  */
-import { formatThousands } from '../src/views/words.js';
+import { formatThousands } from '../src/views/words/words.js';
 import { join } from 'node:path';
 import { createMachine } from '../src/paxos/machine.js';
 import { nodeId } from '../src/paxos/ballot.js';
@@ -12,10 +12,10 @@ import { seededRandom } from '../src/faults/random.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import type { TraceRecord } from '../src/schema/trace.js';
-import { createHeap } from '../src/sim/world.js';
-import { runSingleDecreeSchedule } from '../src/sim/single/decree-schedule.js';
-import { runSeed } from '../src/sim/seeds.js';
-import { singleDecreeEventsMin } from '../src/sim/run-seed.js';
+import { createHeap } from '../src/sim/world/world.js';
+import { runSingleDecreeSchedule } from '../src/sim/schedules/decree-schedule.js';
+import { runSeed } from '../src/sim/seeds/seeds.js';
+import { singleDecreeEventsMin } from '../src/sim/seeds/run-seed.js';
 import { median, print } from './figures.js';
 
 const root = process.argv[2] ?? '.';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listPresets } from '../src/preset/list.js';
 import { keyBindings } from '../src/tui/keys/keymap.js';
-import { playKeys } from '../src/tui/play/play-keys.js';
+import { playKeys } from '../src/tui/keys/play-keys.js';
 
 const root = join(import.meta.dirname, '..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -5,7 +5,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createJudge, type Judge } from '../../src/checker/judge.js';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type OwnedClusterSession, startCluster } from '../../src/cluster/live-session.js';
 import { seededRandom } from '../../src/faults/random.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';

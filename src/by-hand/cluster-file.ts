@@ -7,7 +7,7 @@ import type { AppName } from '../paxos/app.js';
 import type { LogSettings } from '../paxos/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';
-import { formatQuantity } from '../views/words.js';
+import { formatQuantity } from '../views/words/words.js';
 import { parseReplicasConfig } from '../preset/foreign/config-file.js';
 import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
 import { defaultLogSettings } from '../preset/log-shape.js';

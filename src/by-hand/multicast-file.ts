@@ -8,7 +8,7 @@ import type { ClusterLayout } from '../paxos/configuration.js';
 import type { LogSettings } from '../paxos/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';
-import { formatQuantity } from '../views/words.js';
+import { formatQuantity } from '../views/words/words.js';
 import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
 import { readPaxosConf } from '../preset/foreign/paxos-conf.js';
 import { fileAndLine, formatMistakes } from '../preset/problem.js';

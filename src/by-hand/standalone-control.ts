@@ -17,8 +17,8 @@ import {
 import { isNodeFault } from '../schema/node-faults.js';
 import { requestAccepted, requestRejected, type SessionAnswer, type SessionRequest } from '../schema/session.js';
 import { type RequestReceivers, SharedRequests } from '../cluster/shared-requests.js';
-import { unknownNodeText } from '../views/request-problems.js';
-import type { HeldMessageView } from '../views/message-index.js';
+import { unknownNodeText } from '../views/faults/request-problems.js';
+import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from '../cluster/conditions.js';
 import { type GroupName, groupOf } from '../paxos/groups.js';
 import { replicasOf } from '../paxos/log-settings.js';

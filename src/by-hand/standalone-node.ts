@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, layoutDigest } from '../paxos/configuration.js';
 import type { Machine } from '../paxos/machine-options.js';
-import { createLogClient, stepLogClient } from '../paxos/log/client.js';
+import { createLogClient, stepLogClient } from '../paxos/log/client/client.js';
 import { logSettingsText, type LogSettings } from '../paxos/log-settings.js';
 import type { PeerAddress } from '../schema/control.js';
 import { decodeHeader, encodeDatagram, unknownDiskId } from '../schema/datagram.js';

@@ -8,11 +8,11 @@ import {
   learnerOutputChecks,
   notLearnedReason,
   liveLearners,
-} from '../views/course-checks.js';
-import type { ClusterView } from '../views/node-view.js';
-import { createClusterView } from '../views/cluster-view.js';
-import type { ExpectationState } from './verdict.js';
-import { formatQuantity, formatList } from '../views/words.js';
+} from '../views/cluster/course-checks.js';
+import type { ClusterView } from '../views/trace/node-view.js';
+import { createClusterView } from '../views/cluster/cluster-view.js';
+import type { ExpectationState } from './verdict/verdict.js';
+import { formatQuantity, formatList } from '../views/words/words.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import type { Workload } from '../paxos/workload.js';

@@ -13,8 +13,8 @@ import {
   toClientInput,
   applyNetworkRequest,
   type NetworkRequest,
-} from '../views/request-problems.js';
-import type { HeldMessageView } from '../views/message-index.js';
+} from '../views/faults/request-problems.js';
+import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from './conditions.js';
 
 /** A cluster whose nodes receive the requests. */

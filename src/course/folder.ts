@@ -13,7 +13,7 @@ import {
 import path from 'node:path';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../paxos/groups.js';
-import { formatList } from '../views/words.js';
+import { formatList } from '../views/words/words.js';
 import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted/program-file.js';
 import {
   defaultConf,

@@ -32,10 +32,10 @@ import { type GroupName, groupNames, groupOf, idInGroup } from '../paxos/groups.
 import type { MessageKey } from '../paxos/node-runner.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
 import { errorReasonWithPath } from '../schema/system-reason.js';
-import { createClusterView } from '../views/cluster-view.js';
-import { notLearnedReason } from '../views/course-checks.js';
-import { hostedMessageParts } from '../views/hosted-words.js';
-import { formatQuantity } from '../views/words.js';
+import { createClusterView } from '../views/cluster/cluster-view.js';
+import { notLearnedReason } from '../views/cluster/course-checks.js';
+import { hostedMessageParts } from '../views/words/hosted-words.js';
+import { formatQuantity } from '../views/words/words.js';
 import { copyFolder } from './folder.js';
 import { datagramText, type ProgramAddress, type RelayedDatagram, type RelayEvent } from './frames.js';
 import { type CoursePlan, lateLearnerId, manualClientId, type PlannedKill, presetOfCoursePlan } from './plan.js';

@@ -4,7 +4,7 @@
  */
 import type { FaultSettings } from '../faults/settings.js';
 import { truncateText } from './program-output.js';
-import { formatList, formatQuantity, formatThousands } from '../views/words.js';
+import { formatList, formatQuantity, formatThousands } from '../views/words/words.js';
 
 /**
  * Whether the current faults can explain an unanswered request. Delays and partial loss that affect all links equally

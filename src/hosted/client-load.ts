@@ -1,7 +1,7 @@
 /** Drives all clients: they send requests at random times, and read the final state once the faults have ended. */
 import type { Random } from '../faults/random.js';
 import type { MessageBody } from '../paxos/hosted.js';
-import { formatList } from '../views/words.js';
+import { formatList } from '../views/words/words.js';
 import { type HostedClient, isSyntheticAnswer } from './clients.js';
 import type { HostedRun } from './hosted-run.js';
 import type { NetworkParticipant } from './trace-reports.js';

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../schema/session.js';
-import { formatQuantity } from '../views/words.js';
+import { formatQuantity } from '../views/words/words.js';
 import type { HostedRun } from './hosted-run.js';
 import { createProgramOutput } from './program-output.js';
 import { Program, type ProgramExit, type ProgramOptions } from './program.js';

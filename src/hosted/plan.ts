@@ -3,7 +3,7 @@ import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../paxos/hosted.js';
 import type { Preset } from '../schema/preset.js';
-import { formatQuantity } from '../views/words.js';
+import { formatQuantity } from '../views/words/words.js';
 import type { NemesisName } from './nemesis.js';
 import { serviceNames } from './services.js';
 import type { WorkloadSizes } from './workloads.js';

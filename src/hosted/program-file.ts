@@ -1,6 +1,6 @@
 /** Checks whether the system can start a file as a program. If it cannot, the result says what to do. */
 import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
-import { formatList, shellQuoted } from '../views/words.js';
+import { formatList, shellQuoted } from '../views/words/words.js';
 
 /** Returns the reason why the file cannot be started, or null. The reason begins with the name that the user gave. */
 export function programFileProblem(name: string, file: string): string | null {

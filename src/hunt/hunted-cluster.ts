@@ -22,7 +22,7 @@ import type { MessageKey } from '../paxos/node-runner.js';
 import { update } from '../paxos/update.js';
 import { stringifyExactJson } from '../schema/exact-json.js';
 import { createEndRecord, type ProcessEvent, type TraceRecord, traceVersion } from '../schema/trace.js';
-import { hostedMessageParts, hostedMessageWords } from '../views/hosted-words.js';
+import { hostedMessageParts, hostedMessageWords } from '../views/words/hosted-words.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import { SilenceDetector } from './silence.js';
 

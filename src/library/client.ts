@@ -1,11 +1,11 @@
 /** `connect`: a client of a running cluster. Each request returns a promise. */
 import type { NodeId, Decree } from '../paxos/ballot.js';
 import { parseWords, quoteWord } from '../paxos/log/apps/words.js';
-import { withNodeNumbers } from '../paxos/log/membership.js';
+import { withNodeNumbers } from '../paxos/log/membership/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
 import { WorkerFailure } from '../node/exit-codes.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';
-import { datagramRefusalWords } from '../views/message-words.js';
+import { datagramRefusalWords } from '../views/words/message-words.js';
 import { type Connection, openConnection } from './connection.js';
 import type { Client, ConnectOptions, ProposeOptions, RequestOptions } from './paxos-tui.js';
 import { PaxosError } from './paxos-error.js';

@@ -20,7 +20,7 @@ import { readRunRecord } from '../recording/read.js';
 import type { Preset } from '../schema/preset.js';
 import { requestAccepted, type SessionAnswer } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { formatList } from '../views/words.js';
+import { formatList } from '../views/words/words.js';
 import { PaxosError } from './paxos-error.js';
 import { readPreset } from './preset.js';
 

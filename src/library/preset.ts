@@ -15,7 +15,7 @@ import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
 import { decodeUserText } from '../schema/user-text.js';
 import { errorReason } from '../schema/system-reason.js';
-import { didYouMean } from '../views/nearest.js';
+import { didYouMean } from '../views/words/nearest.js';
 
 /** Settings that replace those of the preset, such as `faults`. */
 type Settings = { readonly [name: string]: unknown };

@@ -1,5 +1,5 @@
 /** `simulate`: runs a preset in virtual time. It returns the verdict, the clients' answers and the recording. */
-import type { ExpectationState, Verdict as CheckerVerdict } from '../checker/verdict.js';
+import type { ExpectationState, Verdict as CheckerVerdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
 import { customApp, registerCustomApp, stateMachineProblem } from '../paxos/log/apps/custom.js';
@@ -12,7 +12,7 @@ import { loadStateMachine, loadUserModule } from '../schema/user-module.js';
 import { faultProfilesOf } from '../sim/gallery/broken-versions.js';
 import { protocolProblem, type UserProtocol } from '../sim/protocol/protocol-machine.js';
 import { drawProtocolFaults, runProtocol, shrinkFaults } from '../sim/protocol/run-protocol.js';
-import { seedRunners } from '../sim/run-seed.js';
+import { seedRunners } from '../sim/seeds/run-seed.js';
 import type { Answer, Protocol, Run, SimulateOptions, StateMachine, Verdict } from './paxos-tui.js';
 import { readFaults, readPreset } from './preset.js';
 

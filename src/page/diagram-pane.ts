@@ -6,8 +6,8 @@ import { rolesOf } from '../paxos/configuration.js';
 import { createDiagramColumns, type DiagramColumns, nodesInDiagram } from '../views/diagram/drawing.js';
 import { actingNodeNames, rowSentence, shortRowSentence } from '../views/diagram/row-text.js';
 import type { DiagramRow } from '../views/diagram/rows.js';
-import { messagePhase, messageWords } from '../views/message-words.js';
-import { formatSeconds } from '../views/words.js';
+import { messagePhase, messageWords } from '../views/words/message-words.js';
+import { formatSeconds } from '../views/words/words.js';
 import { create } from './elements.js';
 import type { Arrow, RunStory } from './run-story.js';
 

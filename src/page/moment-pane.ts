@@ -3,16 +3,16 @@
  * decision.
  */
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
-import { propertySentencesOf, sortAgreementFirst, type Verdict } from '../checker/verdict.js';
+import { propertySentencesOf, sortAgreementFirst, type Verdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../views/faults/fault-grammar.js';
-import { type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/node-cells.js';
-import { isAlive, type NodeView } from '../views/node-view.js';
-import { chosenProposalIn, outcomesByProtocol } from '../views/outcome.js';
-import { formatSeconds } from '../views/words.js';
+import { type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
+import { isAlive, type NodeView } from '../views/trace/node-view.js';
+import { chosenProposalIn, outcomesByProtocol } from '../views/cluster/outcome.js';
+import { formatSeconds } from '../views/words/words.js';
 import { button, create, elementById, linkTimes } from './elements.js';
 import type { RunStory } from './run-story.js';
 

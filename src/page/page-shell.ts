@@ -1,5 +1,5 @@
 /** The common parts of all pages: keys, clicks on buttons, light and dark colours, and help. */
-import { glossary } from '../views/glossary.js';
+import { glossary } from '../views/words/glossary.js';
 import { button, create, elementById } from './elements.js';
 
 /**

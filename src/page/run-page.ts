@@ -5,9 +5,9 @@ import type { TraceRecord } from '../schema/trace.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { actingNodeNames, rowSentence } from '../views/diagram/row-text.js';
 import { explainLastRecord } from '../views/explain/explain.js';
-import { messagePhase } from '../views/message-words.js';
-import { isAlive } from '../views/node-view.js';
-import { formatList, formatSeconds } from '../views/words.js';
+import { messagePhase } from '../views/words/message-words.js';
+import { isAlive } from '../views/trace/node-view.js';
+import { formatList, formatSeconds } from '../views/words/words.js';
 import {
   changeNames,
   changeOf,

@@ -1,13 +1,13 @@
 /** What the page shows about a run: the processed records, the diagram's rows, and the arrows between the rows. */
-import type { Verdict } from '../checker/verdict.js';
+import type { Verdict } from '../checker/verdict/verdict.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { feedOptionsByKind, RecordFeed } from '../timeline/feed.js';
 import { type DiagramNames, diagramNamesOf } from '../views/diagram/row-text.js';
 import { type DiagramRow, DiagramRows, isShownAtLevel, visibleMessages } from '../views/diagram/rows.js';
-import type { MessageView } from '../views/messages.js';
-import { messageKeyText } from '../views/step.js';
+import type { MessageView } from '../views/trace/messages.js';
+import { messageKeyText } from '../views/trace/step.js';
 
 /** A message, drawn from `sentRow` to `endRow`. An `endRow` of 3.5 means halfway between rows 3 and 4. */
 export type Arrow = {

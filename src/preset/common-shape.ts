@@ -15,7 +15,7 @@ import {
   wholeNumberShape,
 } from './quantities.js';
 import { bugNames } from '../paxos/bugs.js';
-import { didYouMean } from '../views/nearest.js';
+import { didYouMean } from '../views/words/nearest.js';
 import { quote } from './problem.js';
 
 const portShape = wholeNumberShape(1, 65_535);

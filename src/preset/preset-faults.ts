@@ -7,7 +7,7 @@ import type { Protocol } from '../paxos/configuration.js';
 import { currentMessageType, releasedMessageTypes } from '../schema/released-names.js';
 import { partitionGroupsIn, splitFaultWords } from '../views/faults/fault-grammar.js';
 import { crashCommandArguments, crashPointByWord } from '../views/faults/node-fault-kinds.js';
-import { messageNamesIn, parseMessageType } from '../views/message-words.js';
+import { messageNamesIn, parseMessageType } from '../views/words/message-words.js';
 import {
   delayShape,
   describe,
@@ -20,7 +20,7 @@ import {
   wholeNumberShape,
 } from './quantities.js';
 import { quote } from './problem.js';
-import { didYouMean } from '../views/nearest.js';
+import { didYouMean } from '../views/words/nearest.js';
 import { groupNames, groupOf, idsPerGroup, nodeInGroup } from '../paxos/groups.js';
 import type { NodeAction, TimedEvent } from '../schema/preset.js';
 import type { SessionRequest } from '../schema/session.js';

@@ -7,7 +7,7 @@
  */
 import * as v from 'valibot';
 import { quote } from './problem.js';
-import { didYouMean } from '../views/nearest.js';
+import { didYouMean } from '../views/words/nearest.js';
 
 /** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
 export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>

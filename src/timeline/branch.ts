@@ -2,7 +2,7 @@
  * After a rewind, a simulation can take a new branch. This file lists the main events of that branch and their times.
  */
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
-import { formatSeconds } from '../views/words.js';
+import { formatSeconds } from '../views/words/words.js';
 import type { RecordFeed } from './feed.js';
 
 export function branchMilestones(

@@ -1,10 +1,10 @@
 /** Finds the decree, the nodes and the quorum replies that are involved in a violation. */
-import type { Violation } from '../checker/verdict.js';
+import type { Violation } from '../checker/verdict/verdict.js';
 import { type Decree, decreeNumber, isSameBallot, type NodeId } from '../paxos/ballot.js';
 import type { Message } from '../paxos/message.js';
 import type { StepRecord } from '../schema/trace.js';
 import { ballotsInMessage, decreeRangeOf } from '../views/diagram/row-text.js';
-import type { ClusterView } from '../views/node-view.js';
+import type { ClusterView } from '../views/trace/node-view.js';
 
 /** Returns the first slot or decree that the sentences of a violation name, or null. */
 export function decreeNamedBy({ text, evidence }: Violation): Decree | null {

@@ -1,14 +1,14 @@
 /** Processes the records of a session in short slices, so that key presses are handled between two slices. */
 import { createJudge, type Judge } from '../checker/judge.js';
-import type { Verdict } from '../checker/verdict.js';
+import type { Verdict } from '../checker/verdict/verdict.js';
 import type { StoredRecords, Session } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { createEventLog, type EventLog } from '../views/sentences/event-log.js';
-import { createMessagesView, type MessagesView } from '../views/messages.js';
-import { type UpdatableClusterView, createClusterView } from '../views/cluster-view.js';
-import { type TurningPoints, TurningPointFold } from '../views/diagram/turning-points.js';
-import { createSlotsView, type UpdatableSlotsView } from '../views/slots.js';
-import { createTrafficView, type UpdatableTrafficView } from '../views/traffic.js';
+import { createMessagesView, type MessagesView } from '../views/trace/messages.js';
+import { type UpdatableClusterView, createClusterView } from '../views/cluster/cluster-view.js';
+import { type TurningPoints, TurningPointFold } from '../views/trace/turning-points.js';
+import { createSlotsView, type UpdatableSlotsView } from '../views/trace/slots.js';
+import { createTrafficView, type UpdatableTrafficView } from '../views/trace/traffic.js';
 import { nextLineId, Timeline, type TimelineOptions } from './timeline.js';
 
 const eventLogLinesMax = 10_000;

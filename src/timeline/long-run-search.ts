@@ -1,6 +1,6 @@
 /** Finds moments in a run that is too long to read as a whole. */
 import { decreeNumber } from '../paxos/ballot.js';
-import { findMoment } from '../views/moments.js';
+import { findMoment } from '../views/diagram/moments.js';
 import type { Timeline } from './timeline.js';
 
 type SearchedTimeline = Pick<

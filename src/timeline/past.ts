@@ -4,13 +4,13 @@
  */
 import type { StoredRecords } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import type { Verdict } from '../checker/verdict.js';
+import type { Verdict } from '../checker/verdict/verdict.js';
 import type { BlockedReason } from '../checker/blocked/blocked-reason.js';
 import type { EventLog } from '../views/sentences/event-log.js';
-import type { TurningPoints } from '../views/diagram/turning-points.js';
-import type { MessagesView } from '../views/messages.js';
-import type { UpdatableSlotsView } from '../views/slots.js';
-import type { UpdatableTrafficView } from '../views/traffic.js';
+import type { TurningPoints } from '../views/trace/turning-points.js';
+import type { MessagesView } from '../views/trace/messages.js';
+import type { UpdatableSlotsView } from '../views/trace/slots.js';
+import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 
 /** The records. Each record is one event, and events are numbered from 1. */
 export type PastRecords = {

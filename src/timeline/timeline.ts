@@ -4,17 +4,17 @@
  */
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import type { Judge } from '../checker/judge.js';
-import type { Verdict, Violation } from '../checker/verdict.js';
+import type { Verdict, Violation } from '../checker/verdict/verdict.js';
 import type { StoredRecords } from '../schema/session.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
 import type { EventLog, EventLogLine } from '../views/sentences/event-log.js';
-import type { TurningPoints } from '../views/diagram/turning-points.js';
-import type { MessagesView, MessageView } from '../views/messages.js';
+import type { TurningPoints } from '../views/trace/turning-points.js';
+import type { MessagesView, MessageView } from '../views/trace/messages.js';
 import { decreeNamedBy, isProposalOnRequest, nodesNamedIn, onlyDecreeOf, quorumReplyTest } from './evidence.js';
 import { Milestones, DecreeIndex } from './event-index.js';
-import type { ClusterView } from '../views/node-view.js';
-import type { SlotsView } from '../views/slots.js';
-import type { TrafficView } from '../views/traffic.js';
+import type { ClusterView } from '../views/trace/node-view.js';
+import type { SlotsView } from '../views/trace/slots.js';
+import type { TrafficView } from '../views/trace/traffic.js';
 import {
   type Checkpoint,
   foldRecord,
@@ -26,7 +26,7 @@ import {
   DiskRecords,
   PastVerdicts,
 } from './past.js';
-import { withoutCause } from '../views/step.js';
+import { withoutCause } from '../views/trace/step.js';
 
 /** The state after one event. */
 export type PastMoment = {

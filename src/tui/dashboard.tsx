@@ -4,14 +4,14 @@
  */
 import { render } from 'ink';
 import { asciiGlyphs, unicodeGlyphs } from './terminal/look.js';
-import type { HomeTarget, HomeEntry } from './home/menu.js';
+import type { HomeTarget, HomeEntry } from './state/menu.js';
 import type { RunSaver } from './run-saver.js';
 import { listenToKeys } from './terminal/keys.js';
 import { updatePanes, ScreenCanvas } from './panes/live-panes.js';
-import { Root } from './frame/root.js';
+import { Root } from './root.js';
 import { CommandRunner, type OpenTargetResult, type InitialContent } from './runner.js';
 import { Screen, describeError, restoreTerminal, listenToTerminal } from './terminal/screen.js';
-import { initialState } from './state.js';
+import { initialState } from './state/state.js';
 import { Store } from './store.js';
 import { Component, type ReactNode } from 'react';
 import { EventEmitter } from 'node:events';

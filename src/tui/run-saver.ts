@@ -4,26 +4,26 @@
  */
 import type { Session, SessionRequest } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import { isDiagramFocused, type SaveRequest, currentListPage } from './state.js';
-import { diagramPageRows, plainDiagramText } from './diagram/diagram-pane.js';
-import type { HomeTarget } from './home/menu.js';
-import { currentLayout } from './frame/layout.js';
+import { isDiagramFocused, type SaveRequest, currentListPage } from './state/state.js';
+import { diagramPageRows, plainDiagramText } from './panes/diagram-pane.js';
+import type { HomeTarget } from './state/menu.js';
+import { currentLayout } from './panes/layout.js';
 import { panePageRows, updatePanes, updateLogAndMessages } from './panes/live-panes.js';
 import type { Store } from './store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { join } from 'node:path';
 import { LineFile } from '../schema/line-file.js';
 import type { EventLogLine } from '../views/sentences/event-log.js';
-import { printable } from '../views/printable.js';
-import { formatThousands, formatQuantity } from '../views/words.js';
-import { readForwards } from './time/whole-run.js';
+import { printable } from '../views/words/printable.js';
+import { formatThousands, formatQuantity } from '../views/words/words.js';
+import { readForwards } from './state/whole-run.js';
 import { eventLogMatcher, plainLogLineText } from './panes/event-log-pane.js';
-import { startBackgroundSearch } from './panes/search-and-scroll.js';
-import { nodeLabelIn, nodeOf } from './facts.js';
-import { listClipboardText } from './faults/fault-panel.js';
+import { startBackgroundSearch } from './search-and-scroll.js';
+import { nodeLabelIn, nodeOf } from './state/facts.js';
+import { listClipboardText } from './screens/fault-panel.js';
 import { plainMessageText } from './panes/message-pane.js';
-import { currentPage, plainPageText } from './pages/page.js';
-import type { WindowPage } from './panes/list-window.js';
+import { currentPage, plainPageText } from './screens/page.js';
+import type { WindowPage } from './state/list-window.js';
 
 /** A request that this dashboard has sent. `atMs` is when it was sent, on the run's clock. */
 export type UserRequest = { readonly atMs: number; readonly request: SessionRequest };

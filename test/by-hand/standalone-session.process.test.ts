@@ -18,7 +18,7 @@ import {
 } from '../../src/by-hand/standalone-node.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import { createLogClient, stepLogClient } from '../../src/paxos/log/client.js';
+import { createLogClient, stepLogClient } from '../../src/paxos/log/client/client.js';
 import { standaloneClusterPreset } from '../../src/by-hand/cluster-file.js';
 import { discoveryFolders, userId } from '../../src/schema/discovery-file.js';
 import type { SessionRequest } from '../../src/schema/session.js';

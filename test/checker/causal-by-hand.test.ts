@@ -3,7 +3,7 @@
  * nodes connected to the dashboard.
  */
 import { expect, test } from 'vitest';
-import { CausalOrder } from '../../src/checker/causal.js';
+import { CausalOrder } from '../../src/checker/verdict/causal.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { ProcessEvent, StepRecord, SupervisorRecord, TraceRecord } from '../../src/schema/trace.js';
 import { TraceScript } from './trace-script.js';

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { send } from '../../src/paxos/effect.js';
-import { CausalOrder } from '../../src/checker/causal.js';
+import { CausalOrder } from '../../src/checker/verdict/causal.js';
 import { createJudge } from '../../src/checker/judge.js';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import type { NodeRecord, StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import { interleave, loseTails } from './interleaving.js';
 import {

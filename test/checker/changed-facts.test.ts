@@ -6,19 +6,19 @@
  * money, and `progress` needs a client that waits (log/judge.test.ts).
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict.js';
-import { broadcastPropertyNames, isChecked, logPropertyNames } from '../../src/checker/log/property-names.js';
+import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict/verdict.js';
+import { broadcastPropertyNames, isChecked, logPropertyNames } from '../../src/checker/verdict/log-property-names.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../src/paxos/groups.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { QuorumSizes } from '../../src/paxos/quorum.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runBroadcastSchedule } from '../../src/sim/broadcast/broadcast-schedule.js';
-import { runLogSchedule } from '../../src/sim/log/log-schedule.js';
-import { smallPresetOf } from '../../src/sim/log/small-copy.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { runBroadcastSchedule } from '../../src/sim/schedules/broadcast-schedule.js';
+import { runLogSchedule } from '../../src/sim/schedules/log/log-schedule.js';
+import { smallPresetOf } from '../../src/sim/schedules/log/small-copy.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { presetNamed } from '../sim/judged.js';
 import { type StepChange, wrongFacts, wrongRuns } from './changed-facts.js';
 import { factsIn } from './log/log-script.js';

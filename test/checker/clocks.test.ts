@@ -1,6 +1,6 @@
 /** Which clock each process uses, according to its records. If a recording names no clock, all processes share one. */
 import { describe, expect, test } from 'vitest';
-import { Clocks } from '../../src/checker/clocks.js';
+import { Clocks } from '../../src/checker/verdict/clocks.js';
 import type { Message } from '../../src/paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import { a2, a3, a4, p0, prepare, TraceScript } from './trace-script.js';

@@ -1,6 +1,6 @@
 /** The checks of a single-decree acceptor that restarts with its disk, with lost data, or with a wiped disk. */
 import { describe, expect, test } from 'vitest';
-import type { PropertyName } from '../../src/checker/verdict.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import {
   a2,
   a3,

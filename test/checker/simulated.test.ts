@@ -7,12 +7,12 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import type { PropertyName } from '../../src/checker/verdict.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
 import { interleave, loseTails } from './interleaving.js';
 import { verdictOf } from './verdict-of.js';
 

@@ -2,7 +2,7 @@
  * Ways to falsify one fact of a recording, such as a vote, and the property that each violates. changed-facts.ts
  * applies them.
  */
-import type { PropertyName } from '../../src/checker/verdict.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { compareBallots } from '../../src/paxos/ballot.js';
 import { formatCommand } from '../../src/paxos/command.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { runPageText } from '../../src/cli/recordings/export-page.js';
+import { runPageText } from '../../src/cli/output/export-page.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { simulatedRecords } from '../page/simulated-records.js';
 

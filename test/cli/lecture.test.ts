@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { installationAt } from '../../src/cli/installation.js';
-import { readLecture } from '../../src/cli/play/lecture.js';
+import { installationAt } from '../../src/cli/basics/installation.js';
+import { readLecture } from '../../src/cli/scenarios/lecture.js';
 import { writeFigures } from '../../src/cli/play/lecture-files.js';
 
 const installation = installationAt(pathToFileURL(path.join(import.meta.dirname, '../../src/main.tsx')).href);

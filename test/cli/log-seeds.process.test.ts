@@ -8,9 +8,9 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { startSeedPool } from '../../src/cli/prove/seeds.js';
 import { listPresets } from '../../src/preset/list.js';
 import type { Preset } from '../../src/schema/preset.js';
-import { smallPresetOf, smallPresetCommandsMax } from '../../src/sim/log/small-copy.js';
-import { emptyReport, type SeedsReport } from '../../src/sim/seeds.js';
-import { logCoverageGoals } from '../../src/sim/coverage-goals.js';
+import { smallPresetOf, smallPresetCommandsMax } from '../../src/sim/schedules/log/small-copy.js';
+import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
+import { logCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
 import { presetNamed, presetsFolder } from '../sim/judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

@@ -1,6 +1,6 @@
 /** Colours and characters of the output, depending on the command line and the environment. */
 import { expect, onTestFinished, test } from 'vitest';
-import { isAsciiWanted, isColourWanted } from '../../src/cli/output-mode.js';
+import { isAsciiWanted, isColourWanted } from '../../src/cli/basics/output-mode.js';
 
 test.each([
   ['no variables, writing to a pipe', true, {}, false],

@@ -1,6 +1,6 @@
 /** The progress line that is shown while a recording is read. */
 import { expect, test } from 'vitest';
-import { readingProgressText } from '../../src/cli/recordings/read-with-progress.js';
+import { readingProgressText } from '../../src/cli/output/read-with-progress.js';
 
 test('the progress line shows how much of a recording is read, and the remaining time', () => {
   expect(readingProgressText(250_000_000, 1_000_000_000, 10_000)).toBe(

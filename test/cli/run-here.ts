@@ -4,7 +4,7 @@
  */
 import { vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.js';
-import { installationAt } from '../../src/cli/installation.js';
+import { installationAt } from '../../src/cli/basics/installation.js';
 
 const installation = installationAt(new URL('../../dist/main.js', import.meta.url).href);
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { renamedScenarios, listShippedScenarios } from '../../src/cli/prove/shipped-scenarios.js';
+import { renamedScenarios, listShippedScenarios } from '../../src/cli/scenarios/shipped-scenarios.js';
 import { runHere } from './run-here.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));

@@ -1,6 +1,6 @@
 /** The output of a simulation with many seeds: the progress line, and the exit code for each kind of failure. */
 import { describe, expect, test } from 'vitest';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { createSeedsProgress, exitCodeOfSeeds, seedsProgressText } from '../../src/cli/prove/seeds.js';
 import {
   mergeReports,
@@ -10,8 +10,8 @@ import {
   missingSeedLines,
   summaryLines,
 } from '../../src/cli/prove/seeds-report-file.js';
-import { describeCoverageGoal, singleDecreeCoverageGoals } from '../../src/sim/coverage-goals.js';
-import { emptyReport, type SeedFailure, type SeedsReport } from '../../src/sim/seeds.js';
+import { describeCoverageGoal, singleDecreeCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
+import { emptyReport, type SeedFailure, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 
 const half: SeedsReport = {
   ...emptyReport,

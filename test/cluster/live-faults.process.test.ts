@@ -1,14 +1,14 @@
 /** Faults that a user injects into a cluster of real workers. The checker treats the run like any other. */
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import type { OwnedClusterSession } from '../../src/cluster/live-session.js';
 import { noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { SessionRequest } from '../../src/schema/session.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../src/schema/trace.js';
-import type { HeldMessageCopy } from '../../src/views/message-index.js';
-import { createMessagesView } from '../../src/views/messages.js';
+import type { HeldMessageCopy } from '../../src/views/trace/message-index.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
 import { createClusters, realWorker } from './clusters.js';
 import { type Observer, processEvent } from './observer.js';
 

@@ -10,7 +10,7 @@ import { confWithAddresses, defaultConf, missingRoles, pythonConventions } from 
 import { datagramFrame, datagramText, readFrames, type RelayedDatagram, textFrame } from '../../src/course/frames.js';
 import { readCourseFolder } from '../../src/course/folder.js';
 import { lastErrorText } from '../../src/hosted/program-output.js';
-import { hostedMessageParts } from '../../src/views/hosted-words.js';
+import { hostedMessageParts } from '../../src/views/words/hosted-words.js';
 
 const place = { group: '239.77.1.5', ports: { clients: 1, proposers: 2, acceptors: 3, learners: 4 } };
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { shellQuoted } from '../../src/views/words.js';
+import { shellQuoted } from '../../src/views/words/words.js';
 import { mainPath, run, start } from '../cli/program.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));

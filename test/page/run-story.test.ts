@@ -2,14 +2,14 @@
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
-import { textDiagramOf } from '../../src/cli/recordings/export-text.js';
+import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import { runStoryOf } from '../../src/page/run-story.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { actingNodeNames, shortRowSentence } from '../../src/views/diagram/row-text.js';
-import { formatSeconds } from '../../src/views/words.js';
+import { formatSeconds } from '../../src/views/words/words.js';
 import { presetNamed } from '../tui/scene.js';
 import { simulatedRecords } from './simulated-records.js';
 

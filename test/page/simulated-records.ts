@@ -1,7 +1,7 @@
 /** The records of a headless simulation, as `sim PRESET --record` writes them. */
 import { createMachine } from '../../src/paxos/machine.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runPreset } from '../../src/sim/run-seed.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../tui/scene.js';
 
 export async function simulatedRecords(name: string): Promise<readonly TraceRecord[]> {

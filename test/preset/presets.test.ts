@@ -5,7 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { startApp } from '../../src/paxos/log/state-machine.js';
-import { parseMembershipChange } from '../../src/paxos/log/membership.js';
+import { parseMembershipChange } from '../../src/paxos/log/membership/membership.js';
 import { listPresets } from '../../src/preset/list.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { readYaml } from '../../src/preset/yaml-file.js';

@@ -7,7 +7,7 @@ import { toCurrentRecord, recordingLine } from '../../src/schema/released-names.
 import { createMachine } from '../../src/paxos/machine.js';
 import { openRecording } from '../../src/recording/open.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { seedRunners } from '../../src/sim/run-seed.js';
+import { seedRunners } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../sim/judged.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));

@@ -10,7 +10,7 @@ import { createMachine } from '../../src/paxos/machine.js';
 import { decodeMessage, encodeDatagram, unknownDiskId } from '../../src/schema/datagram.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/disk-records.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed, verdictAlone } from '../sim/judged.js';
 
 const header = {

@@ -12,7 +12,7 @@ import { compileValidator } from '../../src/schema/quick-check.js';
 import { traceRecordSchema } from '../../src/schema/trace-parser.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed, verdictAlone } from '../sim/judged.js';
 
 const isAsItIs = compileValidator(traceRecordSchema);

@@ -11,7 +11,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import { parseTraceRecord } from '../../src/schema/trace-parser.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
 import { TraceScript } from '../checker/trace-script.js';
 import { anyMessage, anyPersist } from './arbitraries.js';
 

@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import { runSeed } from '../../src/sim/seeds.js';
-import { runPreset, runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runSeed } from '../../src/sim/seeds/seeds.js';
+import { runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

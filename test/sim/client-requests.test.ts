@@ -6,7 +6,7 @@ import { createMachine } from '../../src/paxos/machine.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { answerRequest } from '../../src/sim/simulated-session.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 const load = { type: 'load', operations: 40, outstanding: 4, bytes: 64, readsPercent: 25 } as const;

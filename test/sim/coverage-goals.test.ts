@@ -1,9 +1,9 @@
 /** Random faults cause every rare event that the tests rely on. A quiet run causes none of them. */
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
-import { addReports, emptyReport, runSeed } from '../../src/sim/seeds.js';
-import { createCoverageCounter, singleDecreeCoverageGoals } from '../../src/sim/coverage-goals.js';
-import { runPreset } from '../../src/sim/run-seed.js';
+import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
+import { createCoverageCounter, singleDecreeCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
 const seedsMax = 200;

@@ -8,8 +8,8 @@ import { noFault } from '../../src/faults/settings.js';
 import { consensusNodes } from '../../src/paxos/configuration.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
-import { pick } from '../../src/sim/faults.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { pick } from '../../src/sim/schedules/faults.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 
 /** Time limit of an election, in virtual time. Skipping a silent neighbour takes half a second or more. */
 const patienceMs = 6_000;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord, NonCheckpointRecord } from '../../src/paxos/effect.js';
-import { crashDisk, formatDisk, readDisk, setDiskLying, syncBatch, writeBatch } from '../../src/sim/disk.js';
+import { crashDisk, formatDisk, readDisk, setDiskLying, syncBatch, writeBatch } from '../../src/sim/world/disk.js';
 
 const decree = decreeNumber(0);
 const round = (number: number): PersistRecord => ({ type: 'round', decree, round: number });

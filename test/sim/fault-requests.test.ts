@@ -9,9 +9,9 @@ import { createMachine } from '../../src/paxos/machine.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { answerRequest, type WorldRequest } from '../../src/sim/simulated-session.js';
-import { createWorld, simulatedPace } from '../../src/sim/world.js';
-import { createMessagesView } from '../../src/views/messages.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { createWorld, simulatedPace } from '../../src/sim/world/world.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { crash, faultRefusals } from '../cluster/fault-refusals.js';
 import { presetOf } from '../cluster/preset-of.js';
 

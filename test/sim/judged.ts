@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createJudge } from '../../src/checker/judge.js';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import type { ScheduleOutcome } from '../../src/sim/rounds.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
+import type { ScheduleOutcome } from '../../src/sim/schedules/rounds.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
 
 /** Options that skip the trace hash and the reason why a run is blocked, because both are slow to compute. */
 export const verdictAlone = { isHashed: false, findsBlockedReason: false };

@@ -9,10 +9,10 @@ import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { seededRandom } from '../../src/faults/random.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { defaultProfile, type SingleDecreeFaultProfile } from '../../src/sim/profile.js';
+import { defaultProfile, type SingleDecreeFaultProfile } from '../../src/sim/schedules/profile.js';
 import { clusterPreset, layoutWithSeparateRoles } from '../../src/sim/scenario/cluster.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 
 const cluster = clusterPreset(
   layoutWithSeparateRoles({ proposers: 2, acceptors: 3, learners: 1, clients: 1 }),

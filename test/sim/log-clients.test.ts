@@ -11,7 +11,7 @@ import { commandsOf } from '../../src/paxos/command.js';
 import { createExecutor, execute, readState } from '../../src/paxos/log/state-machine.js';
 import type { Workload } from '../../src/paxos/workload.js';
 import type { NodeAction, Preset, TimedEvent } from '../../src/schema/preset.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { presetNamed } from './judged.js';
 
 /** Gives each client a closed-loop load, adds network faults, and kills or pauses a random replica six times. */

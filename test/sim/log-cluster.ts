@@ -5,7 +5,7 @@ import { createMachine } from '../../src/paxos/machine.js';
 import type { LogSettings } from '../../src/paxos/log-settings.js';
 import type { ClientPlan, Preset, TimedEvent } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createWorld, loopbackPace, type World } from '../../src/sim/world.js';
+import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 import { type Answer, createOpinion, type Opinion } from './log-opinion.js';
 
 export type ClusterOptions = {

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import { runPreset } from '../../src/sim/run-seed.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
 type Told = { readonly node: NodeId; readonly atMs: number; readonly effect: Effect };

@@ -8,7 +8,7 @@ import { createJudge } from '../../src/checker/judge.js';
 import { seededRandom } from '../../src/faults/random.js';
 import { noFault } from '../../src/faults/settings.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { isDown } from '../../src/sim/nodes.js';
+import { isDown } from '../../src/sim/world/nodes.js';
 import { appends as lanesOf, type Cluster, expectAllThere, expectConverged, startCluster } from './log-cluster.js';
 
 /**

@@ -7,7 +7,7 @@ import { seededRandom } from '../../src/faults/random.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { isUp } from '../../src/sim/nodes.js';
+import { isUp } from '../../src/sim/world/nodes.js';
 import { parseCluster } from '../../src/sim/scenario/cluster.js';
 import { type Ending, goOnWithWhatIsMissing } from './missing.js';
 

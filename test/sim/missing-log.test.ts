@@ -4,10 +4,10 @@ import { seededRandom } from '../../src/faults/random.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { logSettingsOf } from '../../src/paxos/configuration.js';
 import type { Preset } from '../../src/schema/preset.js';
-import { LogProgress } from '../../src/sim/log/progress.js';
-import { isUp } from '../../src/sim/nodes.js';
+import { LogProgress } from '../../src/sim/schedules/log/progress.js';
+import { isUp } from '../../src/sim/world/nodes.js';
 import { parseCluster } from '../../src/sim/scenario/cluster.js';
-import { pick } from '../../src/sim/faults.js';
+import { pick } from '../../src/sim/schedules/faults.js';
 import { type Ending, goOnWithWhatIsMissing } from './missing.js';
 
 const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 30;

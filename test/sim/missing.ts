@@ -11,7 +11,7 @@ import { allNodes } from '../../src/paxos/configuration.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createWorld, loopbackPace, type World } from '../../src/sim/world.js';
+import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 
 export type Cluster = {
   readonly preset: Preset;

@@ -1,6 +1,6 @@
 /** Broken state machines, which the checker must catch in random schedules. They prove that other tests can fail. */
 import { describe, expect, test } from 'vitest';
-import type { PropertyName } from '../../src/checker/verdict.js';
+import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import type { Preset } from '../../src/schema/preset.js';
 import {
   answersReadsToLastAsker,
@@ -13,8 +13,8 @@ import { logSwarmPreset } from './gallery/log-swarm-preset.js';
 import { judgeSchedule, presetNamed } from './judged.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
-import { defaultLogProfile } from '../../src/sim/log/log-faults.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { defaultLogProfile } from '../../src/sim/schedules/log/log-faults.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 
 /** Runs up to `seedsMax` seeds, until all `wanted` properties are violated. Returns the violated properties. */
 function violationsOf(

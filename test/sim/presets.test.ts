@@ -9,7 +9,7 @@ import { createJudge } from '../../src/checker/judge.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { listPresets } from '../../src/preset/list.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { presetNamed, presetsFolder } from './judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

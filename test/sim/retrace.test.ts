@@ -7,7 +7,7 @@ import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js
 import { createMachine } from '../../src/paxos/machine.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { retrace } from './retraced.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
 async function recorded(seed: number, machine: (options: MachineOptions) => Machine): Promise<TraceRecord[]> {

@@ -8,8 +8,8 @@ import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js
 import { createMachine } from '../../src/paxos/machine.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { addReports, emptyReport, runSeed } from '../../src/sim/seeds.js';
-import { hashRandomRun, runPreset, runWithRandomFaults, singleDecreeEventsMin } from '../../src/sim/run-seed.js';
+import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
+import { hashRandomRun, runPreset, runWithRandomFaults, singleDecreeEventsMin } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');

@@ -13,7 +13,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
-import { runPreset } from '../../src/sim/run-seed.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
 
 const seed = 6;
 const a3 = nodeId(3);

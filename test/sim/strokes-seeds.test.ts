@@ -10,9 +10,9 @@ import type { Preset } from '../../src/schema/preset.js';
 import { hardlyShown } from './gallery/broadcast-swarms.js';
 import { logBugSetupOf } from '../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset, shownByHandAlone } from './gallery/log-swarm-preset.js';
-import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds.js';
+import { addReports, emptyReport, type SeedsReport, runSeedWalk } from '../../src/sim/seeds/seeds.js';
 import { expectedCombinationsOf } from '../../src/sim/walk/message-combinations.js';
-import { runQuickWalk, type SeedResult } from '../../src/sim/run-seed.js';
+import { runQuickWalk, type SeedResult } from '../../src/sim/seeds/run-seed.js';
 import {
   answersChangesAtOnce,
   checkpointsOmitKnown,

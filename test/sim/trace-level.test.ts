@@ -6,9 +6,9 @@ import { loadPreset } from '../../src/preset/load.js';
 import { factsOf } from '../schema/facts-of.js';
 import type { ProtocolEvent, TraceRecord } from '../../src/schema/trace.js';
 import type { TraceLevel } from '../../src/schema/preset.js';
-import { smallPresetOf } from '../../src/sim/log/small-copy.js';
-import { runPreset, runWithRandomFaults } from '../../src/sim/run-seed.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { smallPresetOf } from '../../src/sim/schedules/log/small-copy.js';
+import { runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 

@@ -1,14 +1,14 @@
 /** Faults that a user sets in a simulation. The checker judges the run as any other. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
-import type { Verdict } from '../../src/checker/verdict.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type FaultRule, noFault } from '../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { DeliveryFaultRecord, TraceRecord } from '../../src/schema/trace.js';
-import { createWorld, loopbackPace, type World } from '../../src/sim/world.js';
-import { createMessagesView } from '../../src/views/messages.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { presetNamed } from './judged.js';
 
 /** The nodes of run3 are p0, a1 to a3, l4, and c5 to c8. */

@@ -6,8 +6,8 @@ import { hashNumbers } from '../../src/faults/random.js';
 import { noFault } from '../../src/faults/settings.js';
 import type { NodeAction, Preset } from '../../src/schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
-import { runSingleDecreeSchedule } from '../../src/sim/single/decree-schedule.js';
-import { createWorld, loopbackPace, type World } from '../../src/sim/world.js';
+import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';
+import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 import { presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');

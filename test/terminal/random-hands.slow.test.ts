@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import stringWidth from 'string-width';
 import { afterAll, expect, test, vi } from 'vitest';
-import { exitCodes } from '../../src/cli/exit-codes.js';
+import { exitCodes } from '../../src/cli/basics/exit-codes.js';
 import { seededRandom } from '../../src/faults/random.js';
 import { expectRestored, openInShell, type Terminal } from './terminal.js';
 

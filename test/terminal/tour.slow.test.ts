@@ -1,6 +1,6 @@
 /** The tour in a real terminal, from the first step to the last. Each task is solved with the keys that it names. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { logTourSteps, tourSteps } from '../../src/tui/tour/steps.js';
+import { logTourSteps, tourSteps } from '../../src/tui/state/tour-steps.js';
 import { expectRestored, openProgram, type Terminal } from './terminal.js';
 
 /** The keys for each step. A pattern makes the test wait for that text before it presses the next keys. */

@@ -5,7 +5,7 @@ import { createJudge } from '../../src/checker/judge.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { decreeNamedBy, nodesNamedIn } from '../../src/timeline/evidence.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 
 function replayGallery(name: string) {
   const text = readFileSync(new URL(`../../gallery/${name}.txt`, import.meta.url), 'utf8');

@@ -5,7 +5,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { SessionClock } from '../../src/schema/session.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { RecordFeed, feedOptionsByKind } from '../../src/timeline/feed.js';
-import { formatThousands } from '../../src/views/words.js';
+import { formatThousands } from '../../src/views/words/words.js';
 import { Store } from '../../src/tui/store.js';
 import { advanceSimulation } from '../../src/tui/runner.js';
 import { presetNamed, stateAt } from './scene.js';

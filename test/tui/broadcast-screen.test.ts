@@ -1,11 +1,11 @@
 /** Screens and keys of an atomic broadcast. */
 import { describe, expect, test } from 'vitest';
 import { nodeInGroup } from '../../src/paxos/groups.js';
-import { currentPage, plainPageText } from '../../src/tui/pages/page.js';
-import type { RunFacts } from '../../src/tui/facts.js';
-import type { State } from '../../src/tui/state.js';
+import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
+import type { State } from '../../src/tui/state/state.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
-import { PastView } from '../../src/tui/time/past-view.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
 import { factsOf, feedAt, feedOf, misfitsOf, press, screenOf, stateAt } from './scene.js';
 
 const [c1, p1, a1, l1] = [

@@ -2,12 +2,12 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import type { RunFacts } from '../../src/tui/facts.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
 import type { RecordFeed } from '../../src/timeline/feed.js';
 import { parseCommand } from '../../src/tui/keys/command-line.js';
-import { currentPage } from '../../src/tui/pages/page.js';
-import { PastView } from '../../src/tui/time/past-view.js';
-import type { State } from '../../src/tui/state.js';
+import { currentPage } from '../../src/tui/screens/page.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
+import type { State } from '../../src/tui/state/state.js';
 import {
   factsOf,
   feedAt,
@@ -248,7 +248,8 @@ describe('the page that explains a decision (y)', () => {
 
   test('in the past it names the event, and lists the nodes that knew the decision', () => {
     const last = open(at(total - 1));
-    const knowers = (state: State): number => page(state)?.lines?.filter((line) => line.includes('told')).length ?? 0;
+    const knowers = (state: State): number =>
+      page(state)?.lines?.filter((line) => line.includes('learned it')).length ?? 0;
     expect(page(last)?.title).toContain(`as of event ${total - 1}`);
     expect(knowers(last)).toBeGreaterThan(0);
   });

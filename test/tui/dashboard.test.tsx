@@ -3,10 +3,10 @@ import { render, renderToString, Text } from 'ink';
 import { describe, expect, test } from 'vitest';
 import { createFrameSink, ErrorBoundary } from '../../src/tui/dashboard.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
-import { Dashboard } from '../../src/tui/frame/root.js';
+import { Dashboard } from '../../src/tui/root.js';
 import { ScreenCanvas, createLivePanes, updatePanes } from '../../src/tui/panes/live-panes.js';
 import type { RecordFeed } from '../../src/timeline/feed.js';
-import type { State } from '../../src/tui/state.js';
+import type { State } from '../../src/tui/state/state.js';
 import { factsOf, feedAt, press, stateAt } from './scene.js';
 
 function Broken(): never {

@@ -3,13 +3,13 @@
  * same diagram.
  */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { textDiagramOf } from '../../src/cli/recordings/export-text.js';
+import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { RecordFeed, feedOptionsByKind } from '../../src/timeline/feed.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
-import { currentLayout } from '../../src/tui/frame/layout.js';
+import { currentLayout } from '../../src/tui/panes/layout.js';
 import { paintLivePanes, updatePanes } from '../../src/tui/panes/live-panes.js';
-import { scrollPane } from '../../src/tui/panes/search-and-scroll.js';
+import { scrollPane } from '../../src/tui/search-and-scroll.js';
 import { Store } from '../../src/tui/store.js';
 import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
 import { type Run, simulated } from '../recording/diagram/small-run.js';

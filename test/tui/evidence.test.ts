@@ -5,9 +5,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
-import { headerSentence } from '../../src/tui/frame/header.js';
+import { headerSentence } from '../../src/tui/panes/header.js';
 import { Store } from '../../src/tui/store.js';
-import { momentExamplesOf } from '../../src/views/moments.js';
+import { momentExamplesOf } from '../../src/views/diagram/moments.js';
 import { feedOf, screenOf, stateAt } from './scene.js';
 
 function open(bug: string) {

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { messageTypes } from '../../src/paxos/message.js';
 import { crashPoints } from '../../src/paxos/node-runner.js';
-import { messageName } from '../../src/views/message-words.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { messageName } from '../../src/views/words/message-words.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import type { Fault, FaultEffect, LinkFault, AffectedLinks } from '../../src/views/faults/fault.js';
 import { TraceScript } from '../checker/trace-script.js';
 

@@ -1,13 +1,13 @@
 /** The faults panel and the list of held messages: their content at every size, and their keys. */
 import { describe, expect, test } from 'vitest';
 import type { MessageKey } from '../../src/paxos/node-runner.js';
-import { faultCommandExample, faultItems, faultKinds } from '../../src/tui/faults/fault-panel.js';
+import { faultCommandExample, faultItems, faultKinds } from '../../src/tui/screens/fault-panel.js';
 import { parseCommand } from '../../src/tui/keys/command-line.js';
-import { parseFaultCommand } from '../../src/tui/faults/fault-requests.js';
-import { nodesOf } from '../../src/tui/facts.js';
-import { currentPage, plainPageText } from '../../src/tui/pages/page.js';
-import type { State } from '../../src/tui/state.js';
-import { problemOfCrash, problemOfGroups, problemOfRules } from '../../src/views/request-problems.js';
+import { parseFaultCommand } from '../../src/tui/keys/fault-requests.js';
+import { nodesOf } from '../../src/tui/state/facts.js';
+import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
+import type { State } from '../../src/tui/state/state.js';
+import { problemOfCrash, problemOfGroups, problemOfRules } from '../../src/views/faults/request-problems.js';
 import { a2, a3, p0, TraceScript } from '../checker/trace-script.js';
 import { FaultyRun } from './faulty-run.js';
 import { factsOf, feedAt, screenOf, stateAt, widthOf, headerRows, footerRows, listRows } from './scene.js';

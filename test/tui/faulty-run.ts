@@ -4,12 +4,12 @@ import type { MessageKey } from '../../src/paxos/node-runner.js';
 import { withLossRatio } from '../../src/faults/rules.js';
 import type { FaultRule } from '../../src/faults/settings.js';
 import type { SessionRequest } from '../../src/schema/session.js';
-import type { RunFacts } from '../../src/tui/facts.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
 import { RecordFeed } from '../../src/timeline/feed.js';
-import { networkFaultSettings } from '../../src/tui/faults/faults-in-force.js';
+import { networkFaultSettings } from '../../src/tui/state/faults-in-force.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
-import type { Action, ScreenCommand, State } from '../../src/tui/state.js';
+import type { Action, ScreenCommand, State } from '../../src/tui/state/state.js';
 import { TraceScript } from '../checker/trace-script.js';
 import { factsOf, stateAt } from './scene.js';
 

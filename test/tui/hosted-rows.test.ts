@@ -2,14 +2,14 @@
  * The node table of a hosted run. Programs and clients have a row from the start, while a service gets one only when a
  * program uses it.
  */
-import { tableOrder } from '../../src/views/node-cells.js';
+import { tableOrder } from '../../src/views/cluster/node-cells.js';
 import { expect, test } from 'vitest';
 import { presetOfPlan } from '../../src/hosted/plan.js';
-import { textDiagramOf } from '../../src/cli/recordings/export-text.js';
+import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import { parseTraceRecord } from '../../src/schema/trace-parser.js';
 import type { RunStartRecord, TraceRecord } from '../../src/schema/trace.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { factsOf, feedOf, press, screenOf, stateAt } from './scene.js';
 
 const preset = presetOfPlan({

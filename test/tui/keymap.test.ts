@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { KeyScope } from '../../src/tui/keys/key-row.js';
 import { bindingsInScopes, type KeyBinding, keyBindings } from '../../src/tui/keys/keymap.js';
-import { helpLines } from '../../src/tui/pages/help.js';
+import { helpLines } from '../../src/tui/help.js';
 
 const innermostScopes: readonly KeyScope[] = [
   'home',

@@ -1,6 +1,6 @@
 /** The division of the screen's rows at every size. */
 import { describe, expect, test } from 'vitest';
-import { isScreenTooSmall, screenLayoutOf } from '../../src/tui/frame/layout.js';
+import { isScreenTooSmall, screenLayoutOf } from '../../src/tui/panes/layout.js';
 
 const run2 = {
   nodeCount: 19,

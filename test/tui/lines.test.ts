@@ -2,11 +2,11 @@
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { RecordFeed } from '../../src/timeline/feed.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
-import { currentLayout } from '../../src/tui/frame/layout.js';
+import { currentLayout } from '../../src/tui/panes/layout.js';
 import { paintLivePanes, updatePanes } from '../../src/tui/panes/live-panes.js';
-import { currentPage, plainPageText } from '../../src/tui/pages/page.js';
-import { scrollPane } from '../../src/tui/panes/search-and-scroll.js';
-import { initialState } from '../../src/tui/state.js';
+import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
+import { scrollPane } from '../../src/tui/search-and-scroll.js';
+import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
 import { batch, LogScript, r0 } from '../views/log-script.js';
 import { feedAt, feedOf } from './scene.js';

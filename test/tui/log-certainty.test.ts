@@ -3,9 +3,9 @@
  * unchecked, and which events were not recorded.
  */
 import { describe, expect, test } from 'vitest';
-import { currentPage, plainPageText } from '../../src/tui/pages/page.js';
-import { PastView } from '../../src/tui/time/past-view.js';
-import type { State } from '../../src/tui/state.js';
+import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
+import type { State } from '../../src/tui/state/state.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
 import type { TraceLevel } from '../../src/schema/preset.js';
 import { batch, c4, LogScript, r0, r1, r2, slotOf } from '../views/log-script.js';

@@ -10,10 +10,10 @@ import { createMachine } from '../../src/paxos/machine.js';
 import { openRecording } from '../../src/recording/open.js';
 import type { Session } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { RecordFeed, feedOptionsByKind, storedRecordsOptions } from '../../src/timeline/feed.js';
 import { findMomentOfLongRun } from '../../src/timeline/long-run-search.js';
-import { findMoment } from '../../src/views/moments.js';
+import { findMoment } from '../../src/views/diagram/moments.js';
 import { whyDecided } from '../../src/timeline/why-decided.js';
 import { factsOf, pastScreenOf, presetNamed, stateAt } from './scene.js';
 

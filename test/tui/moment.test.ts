@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { RunFacts } from '../../src/tui/facts.js';
-import { currentPage } from '../../src/tui/pages/page.js';
-import { PastView } from '../../src/tui/time/past-view.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
+import { currentPage } from '../../src/tui/screens/page.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
 import { factsOf, feedAt, press, stateAt, headerRows, footerRows } from './scene.js';
 

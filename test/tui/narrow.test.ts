@@ -1,7 +1,7 @@
 /** Important texts are not cut on small screens, and empty panes say that there is nothing to show. */
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { currentPage } from '../../src/tui/pages/page.js';
+import { currentPage } from '../../src/tui/screens/page.js';
 import { shorten } from '../../src/tui/terminal/width.js';
 import { factsOf, feedAt, press, screenOf, stateAt, footerRows, headerRows, pageRows, widthOf } from './scene.js';
 

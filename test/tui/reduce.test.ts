@@ -1,12 +1,12 @@
 /** The reducer: keys become actions, and actions become new states and requests. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { RunFacts } from '../../src/tui/facts.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
-import { footerRowsFor } from '../../src/tui/frame/layout.js';
-import { currentPage } from '../../src/tui/pages/page.js';
-import type { State } from '../../src/tui/state.js';
+import { footerRowsFor } from '../../src/tui/panes/layout.js';
+import { currentPage } from '../../src/tui/screens/page.js';
+import type { State } from '../../src/tui/state/state.js';
 import { factsOf, feedAt, presetPlace, press, stateAt, footerRows, pageRows } from './scene.js';
 
 let facts: RunFacts;

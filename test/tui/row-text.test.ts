@@ -2,7 +2,7 @@
 import xterm from '@xterm/headless';
 import { expect, test } from 'vitest';
 import { asciiRow, withCursorPositions, diffRows } from '../../src/tui/terminal/screen.js';
-import { printable } from '../../src/views/printable.js';
+import { printable } from '../../src/views/words/printable.js';
 import { alignLeft, truncate, widthOf } from '../../src/tui/terminal/width.js';
 
 test.each(['plain', '\u001b[1mbold\u001b[22m ─│→…'])(

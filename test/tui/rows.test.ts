@@ -2,10 +2,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { Violation } from '../../src/checker/verdict.js';
-import { printable } from '../../src/views/printable.js';
-import { helpLines } from '../../src/tui/pages/help.js';
-import { currentPage } from '../../src/tui/pages/page.js';
+import type { Violation } from '../../src/checker/verdict/verdict.js';
+import { printable } from '../../src/views/words/printable.js';
+import { helpLines } from '../../src/tui/help.js';
+import { currentPage } from '../../src/tui/screens/page.js';
 import {
   factsOf,
   feedAt,

@@ -13,9 +13,9 @@ import { loadPreset } from '../../src/preset/load.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
-import { runPreset } from '../../src/sim/run-seed.js';
-import type { Installation } from '../../src/cli/installation.js';
-import type { SaveRequest } from '../../src/tui/state.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
+import type { Installation } from '../../src/cli/basics/installation.js';
+import type { SaveRequest } from '../../src/tui/state/state.js';
 import { feedAt, presetPlace, press, stateAt, factsOf } from './scene.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-keep-'));

@@ -1,11 +1,11 @@
 /** The handling of the open run when the user opens another one. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { HomeTarget } from '../../src/tui/home/menu.js';
+import type { HomeTarget } from '../../src/tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../src/tui/runner.js';
-import { installationAt } from '../../src/cli/installation.js';
-import { openLecture } from '../../src/cli/play/open-playground.js';
+import { installationAt } from '../../src/cli/basics/installation.js';
+import { openLecture } from '../../src/cli/scenarios/open-playground.js';
 import { CommandRunner } from '../../src/tui/runner.js';
-import { initialState } from '../../src/tui/state.js';
+import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
 import type { Screen } from '../../src/tui/terminal/screen.js';
 import { presetNamed, presetPlace } from './scene.js';

@@ -8,7 +8,7 @@ import { loadPreset } from '../../src/preset/load.js';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { Preset, TraceLevel } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import type { RunFacts } from '../../src/tui/facts.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
 import { RecordFeed } from '../../src/timeline/feed.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
 import {
@@ -18,15 +18,15 @@ import {
   updatePanes,
   ScreenCanvas,
 } from '../../src/tui/panes/live-panes.js';
-import { currentLayout } from '../../src/tui/frame/layout.js';
-import { OpenList } from '../../src/tui/faults/fault-panel.js';
-import { Help } from '../../src/tui/pages/help.js';
-import { PageView } from '../../src/tui/pages/page-view.js';
-import { type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state.js';
-import { Footer } from '../../src/tui/frame/footer.js';
-import { Header } from '../../src/tui/frame/header.js';
-import { RunScreen } from '../../src/tui/frame/root.js';
-import { PastView } from '../../src/tui/time/past-view.js';
+import { currentLayout } from '../../src/tui/panes/layout.js';
+import { OpenList } from '../../src/tui/screens/fault-panel.js';
+import { Help } from '../../src/tui/help.js';
+import { PageView } from '../../src/tui/parts/page-view.js';
+import { type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state/state.js';
+import { Footer } from '../../src/tui/footer.js';
+import { Header } from '../../src/tui/panes/header.js';
+import { RunScreen } from '../../src/tui/root.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
 import { createWorldSession } from './world-session.js';

@@ -5,7 +5,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { RecordFeed } from '../../src/timeline/feed.js';
-import { initialState } from '../../src/tui/state.js';
+import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
 
 const note = (sequence: number): TraceRecord => ({

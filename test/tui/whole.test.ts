@@ -2,10 +2,10 @@
  * Texts that must be complete at 80 columns: events, questions, descriptions of presets, and hints for the next word.
  */
 import { describe, expect, test } from 'vitest';
-import type { RunFacts } from '../../src/tui/facts.js';
-import type { State } from '../../src/tui/state.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
+import type { State } from '../../src/tui/state/state.js';
 import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
-import { PastView } from '../../src/tui/time/past-view.js';
+import { PastView } from '../../src/tui/panes/past-view.js';
 import { factsOf, feedAt, pastScreenOf, presetNamed, press, screenOf, stateAt, footerRows } from './scene.js';
 
 const feed = await feedAt('run3', 20_000);

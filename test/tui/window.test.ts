@@ -1,7 +1,7 @@
 /** The window on a growing list: following the end, staying in place, and searching. */
 import { describe, expect, test } from 'vitest';
-import { visibleLines } from '../../src/tui/panes/list-window.js';
-import { ListWindow } from '../../src/tui/panes/list-window.js';
+import { visibleLines } from '../../src/tui/state/list-window.js';
+import { ListWindow } from '../../src/tui/state/list-window.js';
 
 type Item = { readonly id: number };
 

@@ -8,7 +8,7 @@ import { paces } from '../../src/faults/pace.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { Session, SessionAnswer, SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createWorld } from '../../src/sim/world.js';
+import { createWorld } from '../../src/sim/world/world.js';
 
 export type WorldSession = Session & {
   /** Lets virtual time pass. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { appNames } from '../../src/paxos/app.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
-import { usageByApp, completeOperation, namesInOperation } from '../../src/views/app-usage.js';
+import { usageByApp, completeOperation, namesInOperation } from '../../src/views/words/app-usage.js';
 
 const examples: { readonly [argument: string]: string } = { AMOUNT: '5', COUNT: '5', OLD: '(none)' };
 

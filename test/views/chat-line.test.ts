@@ -1,6 +1,6 @@
 /** A line in a chat is sent as a message, unless it is clearly a command. */
 import { expect, test } from 'vitest';
-import { completeChatCommand, parseChatLine } from '../../src/views/app-usage.js';
+import { completeChatCommand, parseChatLine } from '../../src/views/words/app-usage.js';
 
 test.each([
   'say cheese!',

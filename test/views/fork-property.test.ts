@@ -13,11 +13,11 @@ import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { answerRequest } from '../../src/sim/simulated-session.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
-import { HeldMessageView } from '../../src/views/message-index.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
+import { HeldMessageView } from '../../src/views/trace/message-index.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
-import { createMessagesView } from '../../src/views/messages.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { PendingSubmissions, VoteTracker } from '../../src/views/sentences/decree-tracker.js';
 
 /** Small, so that the lists drop old entries. */

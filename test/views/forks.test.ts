@@ -5,9 +5,9 @@ import { createMachine } from '../../src/paxos/machine.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runWithRandomFaults } from '../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
-import { createMessagesView } from '../../src/views/messages.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
 import { verdictAlone } from '../sim/judged.js';
 
 /** The number of records that a fork processes before the next fork is taken. */

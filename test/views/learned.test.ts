@@ -9,8 +9,8 @@ import { decreeNumber, type NodeId } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { learnedExpectationState } from '../../src/checker/expectation.js';
 import type { ProcessEvent, TraceRecord } from '../../src/schema/trace.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
-import { learnerOutputChecks } from '../../src/views/course-checks.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { learnerOutputChecks } from '../../src/views/cluster/course-checks.js';
 import { presetNamed } from '../tui/scene.js';
 
 const slot = decreeNumber(4);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { MessageKey } from '../../src/paxos/node-runner.js';
 import { isSameMessageKey } from '../../src/faults/held-messages.js';
-import { MessageIndex } from '../../src/views/message-index.js';
+import { MessageIndex } from '../../src/views/trace/message-index.js';
 
 type Sent = { readonly id: number; readonly key: MessageKey };
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatBallot } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';
-import { messageWords } from '../../src/views/message-words.js';
+import { messageWords } from '../../src/views/words/message-words.js';
 
 const ballot = { round: 1, node: 0 };
 

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { ballotFormatterOf } from '../../src/paxos/configuration.js';
 import { send } from '../../src/paxos/effect.js';
-import { createMessagesView } from '../../src/views/messages.js';
-import { messageWords } from '../../src/views/message-words.js';
+import { createMessagesView } from '../../src/views/trace/messages.js';
+import { messageWords } from '../../src/views/words/message-words.js';
 import type { DeliveryFaultRecord, StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import {
   a2,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { Milestones } from '../../src/timeline/event-index.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 

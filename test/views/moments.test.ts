@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
-import { findMoment } from '../../src/views/moments.js';
+import { findMoment } from '../../src/views/diagram/moments.js';
 
 const replay = replayScenario(
   readFileSync('scenarios/log/a-slot-that-was-left-out-is-repaired.txt', 'utf8'),

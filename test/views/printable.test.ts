@@ -1,7 +1,7 @@
 /** printable() escapes control characters, so that untrusted text cannot control the terminal. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { printable } from '../../src/views/printable.js';
+import { printable } from '../../src/views/words/printable.js';
 
 test('plain text in any script stays as it is', () => {
   for (const text of ['', '55', 'prepare 1.0', 'Ελλάδα 日本 é 🗳️', '^[[31m']) expect(printable(text)).toBe(text);

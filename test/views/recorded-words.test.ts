@@ -3,9 +3,9 @@
  * words for them.
  */
 import { expect, test } from 'vitest';
-import { parseMembershipChange } from '../../src/paxos/log/membership.js';
+import { parseMembershipChange } from '../../src/paxos/log/membership/membership.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
-import { plainIgnoredReason, plainMembershipProblem, plainResult } from '../../src/views/recorded-words.js';
+import { plainIgnoredReason, plainMembershipProblem, plainResult } from '../../src/views/words/recorded-words.js';
 
 test.each([
   ['members', 'expected a command such as "members add 3"'],

@@ -1,6 +1,6 @@
 /** The cost of a run of hosted programs: latencies of requests, and messages between nodes (not those of clients). */
 import { expect, test } from 'vitest';
-import { RunCostFold, runCostLines } from '../../src/views/run-cost.js';
+import { RunCostFold, runCostLines } from '../../src/views/trace/run-cost.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { traceOf } from '../checker/hosted/exchanges.js';
 

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { formatBallot } from '../../src/paxos/ballot.js';
 import { digestOfText } from '../../src/paxos/digest.js';
 import type { ProtocolEventsRecord, TraceRecord } from '../../src/schema/trace.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
-import { createSlotsView, type SlotsView, currentProposal } from '../../src/views/slots.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { createSlotsView, type SlotsView, currentProposal } from '../../src/views/trace/slots.js';
 import { b } from '../checker/trace-script.js';
 import { batch, c4, LogScript, r0, r1, r2, slotOf } from './log-script.js';
 

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
-import { LatencyHistogram } from '../../src/views/latency-histogram.js';
-import { createTrafficView, type UpdatableTrafficView } from '../../src/views/traffic.js';
+import { LatencyHistogram } from '../../src/views/trace/latency-histogram.js';
+import { createTrafficView, type UpdatableTrafficView } from '../../src/views/trace/traffic.js';
 import { c4, LogScript } from './log-script.js';
 
 const step = (atMs: number, effects: StepRecord['effects']): StepRecord => ({

@@ -4,8 +4,8 @@ import { paces } from '../../src/faults/pace.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { createClusterView } from '../../src/views/cluster-view.js';
-import { currentWaits, waitingNodes } from '../../src/views/waits.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { currentWaits, waitingNodes } from '../../src/views/cluster/waits.js';
 import { createWorldSession, type WorldSession } from '../tui/world-session.js';
 
 const runMs = 60_000;

@@ -1,7 +1,7 @@
 /** The search on the home screen. The first result answers the question that a student types. */
 import { expect, test } from 'vitest';
 import { loadAllEntries } from '../../src/cli/dashboard/home-entries.js';
-import { installationAt } from '../../src/cli/installation.js';
+import { installationAt } from '../../src/cli/basics/installation.js';
 import { listPresets } from '../../src/preset/list.js';
 import {
   chosenEntry,
@@ -10,7 +10,7 @@ import {
   shownEntries,
   withHomeEntries,
   withHomeFilter,
-} from '../../src/tui/home/menu.js';
+} from '../../src/tui/state/menu.js';
 
 const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 const home = withHomeEntries(

@@ -5,8 +5,8 @@ import { singleDecreeQuorums, type Role } from '../../paxos/configuration.js';
 import { isSingleDecreeRecord, type PersistRecord } from '../../paxos/effect.js';
 import { majorityQuorums, type QuorumSizes } from '../../paxos/quorum.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import type { ClusterView, NodeView } from '../../views/node-view.js';
-import { formatQuantity, formatList } from '../../views/words.js';
+import type { ClusterView, NodeView } from '../../views/trace/node-view.js';
+import { formatQuantity, formatList } from '../../views/words/words.js';
 import {
   allMessagesLostSentence,
   canReach,
@@ -15,7 +15,7 @@ import {
   silentNodesText,
   obstacleWords,
 } from './obstacles.js';
-import { forkInto } from '../../views/fork.js';
+import { forkInto } from '../../views/trace/fork.js';
 
 /** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
 const duelPreemptionsMin = 4;

@@ -4,11 +4,16 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { type Role, selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import { isMembersOperation } from '../../paxos/log/membership.js';
+import { isMembersOperation } from '../../paxos/log/membership/membership.js';
 import type { ProtocolEventsRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
-import type { ClusterView, NodeView } from '../../views/node-view.js';
-import { shortOperation } from '../../views/log-words.js';
-import { formatQuantity, formatList, memberChangeBlockedText, memberChangeIncompleteText } from '../../views/words.js';
+import type { ClusterView, NodeView } from '../../views/trace/node-view.js';
+import { shortOperation } from '../../views/words/log-words.js';
+import {
+  formatQuantity,
+  formatList,
+  memberChangeBlockedText,
+  memberChangeIncompleteText,
+} from '../../views/words/words.js';
 import {
   allMessagesLostSentence,
   barrierText,
@@ -20,7 +25,7 @@ import {
   obstacleWords,
 } from './obstacles.js';
 import type { MulticastSettings } from '../../paxos/groups.js';
-import { forkInto } from '../../views/fork.js';
+import { forkInto } from '../../views/trace/fork.js';
 
 /** A duel of leaders is reported after this number of pre-emptions without an applied slot. One or two are normal. */
 const duelPreemptionsMin = 4;

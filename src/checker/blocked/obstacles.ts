@@ -3,8 +3,8 @@ import { arePartitioned } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../paxos/update.js';
-import type { ClusterView } from '../../views/node-view.js';
-import { formatQuantity, formatList } from '../../views/words.js';
+import type { ClusterView } from '../../views/trace/node-view.js';
+import { formatQuantity, formatList } from '../../views/words/words.js';
 
 /** Parts of the sentences about three obstacles that the dashboard shows in a special way. */
 export const obstacleWords = {

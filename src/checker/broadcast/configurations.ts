@@ -13,14 +13,14 @@ import { noDisk } from '../../paxos/broadcast/configurations.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { configurationKey, type MemberConfiguration, type Member } from '../../paxos/members.js';
 import type { PersistRecord } from '../../paxos/effect.js';
-import { formatList } from '../../views/words.js';
+import { formatList } from '../../views/words/words.js';
 import {
   type Violations,
   configurationWords,
   evidence,
   type EvidenceRecord,
   quorumAnswersText,
-} from '../violations.js';
+} from '../verdict/violations.js';
 import type { Acceptor } from '../log/acceptors.js';
 import type { LogProperties } from '../log/log-properties.js';
 import { getOrAdd } from '../../paxos/update.js';

@@ -4,7 +4,7 @@
  */
 import { commandsOf } from '../../paxos/command.js';
 import { digestOfText } from '../../paxos/digest.js';
-import type { EvidenceRecord } from '../violations.js';
+import type { EvidenceRecord } from '../verdict/violations.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from '../log/slots.js';
 
 /** A line that learners must print. */

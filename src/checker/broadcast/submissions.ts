@@ -5,8 +5,8 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { commandsOf } from '../../paxos/command.js';
 import { digestOfText } from '../../paxos/digest.js';
-import { quoteBytes } from '../../views/byte-words.js';
-import { type Violations, evidence, type EvidenceRecord } from '../violations.js';
+import { quoteBytes } from '../../views/words/byte-words.js';
+import { type Violations, evidence, type EvidenceRecord } from '../verdict/violations.js';
 import type { DeliveredLog, DeliveredValue } from './delivered.js';
 import { getOrAdd } from '../../paxos/update.js';
 

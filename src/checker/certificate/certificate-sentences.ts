@@ -9,8 +9,8 @@ import {
   protocolOf,
 } from '../../paxos/configuration.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { formatBatch, shortOperation } from '../../views/log-words.js';
-import { formatQuantity, formatList } from '../../views/words.js';
+import { formatBatch, shortOperation } from '../../views/words/log-words.js';
+import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
 import { compactValue } from '../single/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';

@@ -14,7 +14,7 @@ import {
 import { selectByProtocol, type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { CausalOrder } from '../causal.js';
+import { CausalOrder } from '../verdict/causal.js';
 import {
   type ClientSubmission,
   type DecreeEvents,

@@ -3,8 +3,8 @@
  * harness has three checks, but even programs without consensus can pass them. So this file runs those three and adds
  * further checks.
  */
-import { quoteBytes } from '../../views/byte-words.js';
-import { formatList, formatQuantity } from '../../views/words.js';
+import { quoteBytes } from '../../views/words/byte-words.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
 
 export type CourseFinding = {
   readonly file: string;

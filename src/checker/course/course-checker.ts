@@ -6,12 +6,12 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/groups.js';
 import type { MulticastCourseSettings } from '../../paxos/configuration.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
-import { quoteBytes } from '../../views/byte-words.js';
-import { formatQuantity } from '../../views/words.js';
-import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../violations.js';
+import { quoteBytes } from '../../views/words/byte-words.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../verdict/violations.js';
 import { timesText } from './checks.js';
 import { outputMistakeAdvice } from './misprints.js';
-import { coursePropertyNames } from '../verdict.js';
+import { coursePropertyNames } from '../verdict/verdict.js';
 import { getOrAdd } from '../../paxos/update.js';
 
 type SubmittedValue = {

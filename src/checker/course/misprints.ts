@@ -1,5 +1,5 @@
 /** Recognizes values that were printed or saved in a wrong format, such as b'1' for 1, and gives advice. */
-import { formatList } from '../../views/words.js';
+import { formatList } from '../../views/words/words.js';
 import type { ValueFile } from './checks.js';
 
 /** Frequent mistakes in printed lines, each with advice. The first pattern that matches is used. */

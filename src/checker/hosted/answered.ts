@@ -5,13 +5,13 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import type { ExpectationState } from '../verdict.js';
+import type { ExpectationState } from '../verdict/verdict.js';
 import { formatExit } from '../../views/sentences/process-sentences.js';
-import { formatQuantity, formatList } from '../../views/words.js';
+import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Preset } from '../../schema/preset.js';
-import type { ClusterView } from '../../views/node-view.js';
+import type { ClusterView } from '../../views/trace/node-view.js';
 import { parseBody } from './operation.js';
-import { askedProgram } from '../../views/step.js';
+import { askedProgram } from '../../views/trace/step.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
 type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';

@@ -3,8 +3,8 @@
  * may return old data. The final reads after all faults must contain all acknowledged data.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { formatQuantity } from '../../views/words.js';
-import { type Violations, evidence, shortenedText } from '../violations.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { type Violations, evidence, shortenedText } from '../verdict/violations.js';
 import { canonicalJson, errorCodeOf, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 
 type FinalReadProblem = {

@@ -6,7 +6,7 @@ import type { HostedSettings } from '../../paxos/hosted.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { compactEvidence, evidence, type Violations, shortenedText } from '../violations.js';
+import { compactEvidence, evidence, type Violations, shortenedText } from '../verdict/violations.js';
 import {
   canonicalJson,
   type HostedOperation,
@@ -17,10 +17,10 @@ import {
 import { ConsensusChecker, EchoChecker, UniqueIdChecker, ProtocolChecker } from './single-answers.js';
 import { CounterChecker, ElementSetChecker } from './collections.js';
 import { KafkaChecker } from './kafka.js';
-import { type HostedPropertyName, checkedProperties } from '../verdict.js';
+import { type HostedPropertyName, checkedProperties } from '../verdict/verdict.js';
 import { RegisterChecker } from './register-checker.js';
 import { TransactionChecker } from './transactions.js';
-import { askedProgram } from '../../views/step.js';
+import { askedProgram } from '../../views/trace/step.js';
 
 const createWorkloadChecker: {
   readonly [Name in HostedSettings['workload']]: (violations: Violations, settings: HostedSettings) => WorkloadChecker;

@@ -4,10 +4,10 @@
  * later one.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { shortenedText, evidence, type Violations } from '../violations.js';
-import { formatQuantity } from '../../views/words.js';
+import { shortenedText, evidence, type Violations } from '../verdict/violations.js';
+import { formatQuantity } from '../../views/words/words.js';
 import { canonicalJson, firstPlace, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
-import type { HostedPropertyName } from '../verdict.js';
+import type { HostedPropertyName } from '../verdict/verdict.js';
 import { getOrAdd } from '../../paxos/update.js';
 
 /** A message and its offset, taken from the answer to `operation`. */

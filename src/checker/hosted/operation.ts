@@ -5,7 +5,7 @@
 import type { StepRecord } from '../../schema/trace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
-import { type EvidenceRecord, shortenedText } from '../violations.js';
+import { type EvidenceRecord, shortenedText } from '../verdict/violations.js';
 import type { HostedSettings, MessageBody } from '../../paxos/hosted.js';
 
 export type HostedOperation = {

@@ -1,6 +1,6 @@
 /** Checks `lin-kv` while it runs: keeps the history of each key, and reports a key that is not linearizable. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { evidence, type Violations, shortenedText } from '../violations.js';
+import { evidence, type Violations, shortenedText } from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, type WorkloadChecker, outcomeOf, errorCodeOf } from './operation.js';
 import { noValue, checkLinearizable, type RegisterAccess } from './register-order.js';
 import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '../log/key-histories.js';

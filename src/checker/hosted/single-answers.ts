@@ -3,7 +3,13 @@
  * (a simulation of the user's own protocol), it checks the nodes' decisions and invariants.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { shortenedText, evidence, type Violations, compactEvidence, type EvidenceRecord } from '../violations.js';
+import {
+  shortenedText,
+  evidence,
+  type Violations,
+  compactEvidence,
+  type EvidenceRecord,
+} from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { brokenInvariantPrefix } from '../../paxos/hosted.js';
 import type { StepRecord } from '../../schema/trace.js';

@@ -6,8 +6,8 @@
  */
 import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../paxos/hosted.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { formatQuantity } from '../../views/words.js';
-import { type EvidenceRecord, evidence, shortenedText, type Violations } from '../violations.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { type EvidenceRecord, evidence, shortenedText, type Violations } from '../verdict/violations.js';
 import { type Dependency, DependencyGraph, dependencyKinds, type PathRule } from './dependency-graph.js';
 import {
   canonicalJson,

@@ -7,7 +7,7 @@
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
-import { readSnapshot, type Snapshot, takeSnapshot } from '../../paxos/log/snapshot-transfer.js';
+import { readSnapshot, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import { digestOfText, extendHistoryHash } from '../../paxos/digest.js';
 import {
   type Violations,
@@ -16,7 +16,7 @@ import {
   compactEvidence,
   batchOrDigestText,
   determinismHint,
-} from '../violations.js';
+} from '../verdict/violations.js';
 import type { ValueWithEvidence } from '../single/acceptors.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from './slots.js';
 import { keepNewest } from '../../paxos/update.js';

@@ -10,8 +10,8 @@
 import type { AppName } from '../../paxos/app.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
 import { type Command, commandsOf } from '../../paxos/command.js';
-import { addDiskIds, isMembersOperation } from '../../paxos/log/membership.js';
-import type { Clocks } from '../clocks.js';
+import { addDiskIds, isMembersOperation } from '../../paxos/log/membership/membership.js';
+import type { Clocks } from '../verdict/clocks.js';
 import {
   compactEvidence,
   evidence,
@@ -19,7 +19,7 @@ import {
   type Violations,
   determinismHint,
   shortenedText,
-} from '../violations.js';
+} from '../verdict/violations.js';
 import type { LogReplay, ReplayedCommand } from './replay.js';
 import { type OrderedOperation, RealTimeOrder } from './real-time.js';
 import { getOrAdd } from '../../paxos/update.js';

@@ -8,8 +8,8 @@ import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
 import { parseWords } from '../../paxos/log/apps/words.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { Clocks } from '../clocks.js';
-import { type Violations, evidence, type EvidenceRecord, shortenedText } from '../violations.js';
+import type { Clocks } from '../verdict/clocks.js';
+import { type Violations, evidence, type EvidenceRecord, shortenedText } from '../verdict/violations.js';
 import { getOrAdd, update } from '../../paxos/update.js';
 
 type TimedEvent = { readonly event: HistoryEvent; readonly origin: EvidenceRecord };

@@ -6,7 +6,7 @@
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
-import type { Clocks } from '../clocks.js';
+import type { Clocks } from '../verdict/clocks.js';
 import {
   type Violations,
   evidence,
@@ -15,8 +15,8 @@ import {
   configurationWords,
   quorumAnswersText,
   slotProposalText,
-} from '../violations.js';
-import { formatList } from '../../views/words.js';
+} from '../verdict/violations.js';
+import { formatList } from '../../views/words/words.js';
 import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
 import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
 import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';

@@ -6,12 +6,12 @@
  * `ReportTimes` tracks the time up to which each node has reported everything.
  */
 import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
-import type { Clocks } from '../clocks.js';
-import { evidence, type EvidenceRecord, type Violations, batchOrDigestText } from '../violations.js';
+import type { Clocks } from '../verdict/clocks.js';
+import { evidence, type EvidenceRecord, type Violations, batchOrDigestText } from '../verdict/violations.js';
 import { ballotKey } from '../single/acceptors.js';
 import { type Acceptor, type Acceptors, type Configurations, countMemberVotes, isMemberOf } from './acceptors.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import { formatList, formatQuantity } from '../../views/words.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 

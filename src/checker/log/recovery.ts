@@ -6,9 +6,9 @@ import { type Ballot, type Proposal, compareBallots, higherBallot } from '../../
 import type { Input, PersistRecord } from '../../paxos/effect.js';
 import { digestOfText } from '../../paxos/digest.js';
 import type { AppName } from '../../paxos/app.js';
-import { type AppliedState, readSnapshot } from '../../paxos/log/snapshot-transfer.js';
+import { type AppliedState, readSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { evidence, type EvidenceRecord, batchOrDigestText, slotProposalText } from '../violations.js';
+import { evidence, type EvidenceRecord, batchOrDigestText, slotProposalText } from '../verdict/violations.js';
 import type { Acceptor, DurableState } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { type Candidate, recordValueText, type SlotHistory, valueTextOf } from './slots.js';

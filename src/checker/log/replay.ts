@@ -9,11 +9,11 @@ import { type RunningApp, startApp } from '../../paxos/log/state-machine.js';
 import { type Command, commandsOf } from '../../paxos/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { emptyHistoryHash, extendHistoryHash } from '../../paxos/digest.js';
-import { changeMembers, createMembership, type Membership } from '../../paxos/log/membership.js';
+import { changeMembers, createMembership, type Membership } from '../../paxos/log/membership/membership.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
-import { type AppliedState, type Snapshot, takeSnapshot } from '../../paxos/log/snapshot-transfer.js';
+import { type AppliedState, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import { noBugs } from '../../paxos/bugs.js';
-import type { EvidenceRecord } from '../violations.js';
+import type { EvidenceRecord } from '../verdict/violations.js';
 import { type SlotLedger, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 

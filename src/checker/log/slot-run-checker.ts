@@ -6,8 +6,8 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
 import type { Preset, TraceLevel } from '../../schema/preset.js';
 import type { NodeRecord, ProcessRecord, TraceRecord, StepRecord } from '../../schema/trace.js';
-import { CausalOrder } from '../causal.js';
-import { Clocks } from '../clocks.js';
+import { CausalOrder } from '../verdict/causal.js';
+import { Clocks } from '../verdict/clocks.js';
 import {
   type Violations,
   missingReportsText,
@@ -15,9 +15,9 @@ import {
   unreportedNodeText,
   evidence,
   type EvidenceRecord,
-} from '../violations.js';
+} from '../verdict/violations.js';
 import { LogProperties } from './log-properties.js';
-import { isChecked, type LogPropertyName } from './property-names.js';
+import { isChecked, type LogPropertyName } from '../verdict/log-property-names.js';
 import type { SlotHistory } from './slots.js';
 import { paces } from '../../faults/pace.js';
 import type { FaultSettings } from '../../faults/settings.js';

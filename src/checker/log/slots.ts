@@ -12,11 +12,11 @@ import {
   compactEvidence,
   batchOrDigestText,
   slotProposalText,
-} from '../violations.js';
+} from '../verdict/violations.js';
 import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
 import { keepNewest } from '../../paxos/update.js';
-import { formatList } from '../../views/words.js';
-import type { Evidence } from '../verdict.js';
+import { formatList } from '../../views/words/words.js';
+import type { Evidence } from '../verdict/verdict.js';
 
 /** A value that was proposed in one ballot and slot, and the acceptors that accepted it. */
 export type Candidate = {

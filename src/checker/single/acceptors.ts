@@ -4,8 +4,8 @@
  * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import { evidence, type EvidenceRecord, type Violations } from '../violations.js';
-import type { Evidence } from '../verdict.js';
+import { evidence, type EvidenceRecord, type Violations } from '../verdict/violations.js';
+import type { Evidence } from '../verdict/verdict.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
 /** A ballot or proposal, and the record that shows it. */

@@ -4,8 +4,8 @@
  * changes, not even after a restart.
  */
 import { compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../violations.js';
-import type { Evidence } from '../verdict.js';
+import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../verdict/violations.js';
+import type { Evidence } from '../verdict/verdict.js';
 import {
   type AcceptorHistory,
   type BallotHistory,
@@ -15,7 +15,7 @@ import {
   type ValueWithEvidence,
 } from './acceptors.js';
 import type { Message } from '../../paxos/message.js';
-import { formatList, formatQuantity } from '../../views/words.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
 
 /** Checks a node's decision. The node may have counted the votes itself, received the result, or read it from disk. */
 export function judgeDecision(

@@ -29,7 +29,7 @@ import {
   recordReceivedPromise,
   ValidityChecker,
 } from './proposals.js';
-import type { Violations } from '../violations.js';
+import type { Violations } from '../verdict/violations.js';
 import * as promises from './acceptors.js';
 import { DecreeHistories, type DecreeHistory } from './acceptors.js';
 

@@ -14,11 +14,11 @@ import { readSmallFile } from '../../preset/foreign/user-text.js';
 import type { Preset } from '../../schema/preset.js';
 import type { Session } from '../../schema/session.js';
 import { tlsClientOptions, discoveryRecordOf } from '../../schema/dashboard-notice.js';
-import { isHeadless } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import { exitCodeWithRecording, whyNotWritable } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import { exitCodeWithRecording, whyNotWritable } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { loadClusterFile, keyNotNeededText, readKeyFile } from '../../by-hand/cluster-key.js';
 
 export type AttachStandaloneOptions = {

@@ -1,10 +1,10 @@
 /** The command `client`, which sends requests to hand-started replicas. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ClientOptions } from './standalone-client.js';
-import type { Installation } from '../installation.js';
-import { parseSeconds, wholeNumberParser } from '../option-parsers.js';
+import type { Installation } from '../basics/installation.js';
+import { parseSeconds, wholeNumberParser } from '../basics/option-parsers.js';
 import { parsePercent, minusOneAsUndefined } from './replica-command.js';
-import type { RunOptions } from '../run-options.js';
+import type { RunOptions } from '../basics/run-options.js';
 
 const helpText = `
 The config file has one "host port" line per replica. Start the replicas with

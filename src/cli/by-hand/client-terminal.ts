@@ -9,18 +9,18 @@ import {
   usageByApp,
   chatCommands,
   completeChatCommand,
-} from '../../views/app-usage.js';
-import { printable } from '../../views/printable.js';
-import { plainResult } from '../../views/recorded-words.js';
-import { formatQuantity } from '../../views/words.js';
+} from '../../views/words/app-usage.js';
+import { printable } from '../../views/words/printable.js';
+import { plainResult } from '../../views/words/recorded-words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import type { AnsweredRequest, ClientListener, ClientOptions, StandaloneClient } from './standalone-client.js';
 import { commandProblem, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
-import { clientExitCodes } from '../exit-codes.js';
+import { clientExitCodes } from '../basics/exit-codes.js';
 import { signalExitCodes } from '../../schema/signal-codes.js';
-import { isColourWanted } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import { watchForInterruption } from '../interruption.js';
-import type { RunOptions } from '../run-options.js';
+import { isColourWanted } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import { watchForInterruption } from '../basics/interruption.js';
+import type { RunOptions } from '../basics/run-options.js';
 import { guardTerminal } from '../dashboard/terminal-guard.js';
 import { parseFields } from '../../paxos/base-36.js';
 

@@ -1,10 +1,10 @@
 /** Sentences about hand-started replicas. */
 import type { AppName } from '../../paxos/app.js';
 import type { RefusedDatagramRecord } from '../../schema/trace.js';
-import { parseChatLine } from '../../views/app-usage.js';
-import { printable } from '../../views/printable.js';
-import { datagramRefusalWords } from '../../views/message-words.js';
-import { formatList } from '../../views/words.js';
+import { parseChatLine } from '../../views/words/app-usage.js';
+import { printable } from '../../views/words/printable.js';
+import { datagramRefusalWords } from '../../views/words/message-words.js';
+import { formatList } from '../../views/words/words.js';
 import type { StandaloneClient } from './standalone-client.js';
 
 /** Example: "the replicas at ports 10000, 10001 and 10002". With several hosts, each is listed as host:port. */

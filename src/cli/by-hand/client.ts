@@ -2,15 +2,15 @@
 import { WorkerFailure } from '../../node/exit-codes.js';
 import { loadClusterWithKey } from '../../by-hand/cluster-key.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { StringDecoder } from 'node:string_decoder';
 import { operationLengthMax } from '../../paxos/command.js';
-import { printable } from '../../views/printable.js';
+import { printable } from '../../views/words/printable.js';
 import { isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
-import { clientExitCodes } from '../exit-codes.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
+import { clientExitCodes } from '../basics/exit-codes.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 
 export async function runClient(options: RunOptions & ClientOptions, installation: Installation): Promise<number> {
   const { config } = options;

@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/app.js';
-import { shellQuoted } from '../../views/words.js';
+import { shellQuoted } from '../../views/words/words.js';
 import { type LoadedCluster, loadClusterWithKey } from '../../by-hand/cluster-key.js';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { exitWithUsageError } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 type DeploymentTool = 'ssh' | 'compose' | 'kubernetes';
 

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { keyBytes } from '../../by-hand/cluster-key.js';
 import { writeErrorReason } from '../../schema/line-file.js';
-import { exitCodes } from '../exit-codes.js';
-import { exitWithUsageError } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 export function createKeyFile(file: string): number {
   try {

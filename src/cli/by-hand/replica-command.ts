@@ -1,9 +1,9 @@
 /** The command that starts one replica in this terminal: `replica`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HostsOptions } from './hosts.js';
-import type { Installation } from '../installation.js';
+import type { Installation } from '../basics/installation.js';
 import type { ReplicaOptions } from './replica.js';
-import type { RunOptions } from '../run-options.js';
+import type { RunOptions } from '../basics/run-options.js';
 
 const helpText = `
 Starting a cluster:

@@ -5,26 +5,31 @@ import { noFault } from '../../faults/settings.js';
 import { recordRunningApp } from '../../by-hand/local-app.js';
 import { standaloneLayout, type StandaloneNode, startStandaloneNode } from '../../by-hand/standalone-node.js';
 import { WorkerFailure } from '../../node/exit-codes.js';
-import { exitProcess } from '../fatal-error.js';
+import { exitProcess } from '../basics/fatal-error.js';
 import { type Ballot, compareBallots, nodeId, type NodeId, type Slot } from '../../paxos/ballot.js';
 import { type Effect, type Input, unreachable } from '../../paxos/effect.js';
 import { createMachine } from '../../paxos/machine.js';
 import type { AppName } from '../../paxos/app.js';
 import type { DatagramRefusalReason } from '../../schema/trace.js';
 import { refusedDatagramText } from './client-words.js';
-import { exitCodes } from '../exit-codes.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { loadClusterWithKey, type LoadedCluster } from '../../by-hand/cluster-key.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import { shellQuoted, memberChangeBlockedText, memberChangeIncompleteText, formatList } from '../../views/words.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import {
+  shellQuoted,
+  memberChangeBlockedText,
+  memberChangeIncompleteText,
+  formatList,
+} from '../../views/words/words.js';
 import { noOp } from '../../paxos/command.js';
 import { formatLogBallot, type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import { differentLogReason } from '../../paxos/log/bootstrap.js';
-import { batchWords, shortOperation } from '../../views/log-words.js';
+import { differentLogReason } from '../../paxos/log/membership/bootstrap.js';
+import { batchWords, shortOperation } from '../../views/words/log-words.js';
 import { isPrepareInput } from '../../views/sentences/log-sentences.js';
-import { printable } from '../../views/printable.js';
-import { plainIgnoredReason } from '../../views/recorded-words.js';
-import { memberOf } from '../../paxos/log/membership.js';
+import { printable } from '../../views/words/printable.js';
+import { plainIgnoredReason } from '../../views/words/recorded-words.js';
+import { memberOf } from '../../paxos/log/membership/membership.js';
 
 /** Options from the command line; undefined if not given. */
 export type ReplicaOptions = {

@@ -12,10 +12,10 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
 import { startApp, endSessionCommand } from '../../paxos/log/state-machine.js';
 import type { LoadedCluster } from '../../by-hand/cluster-key.js';
-import { isChatPoll, parseChatLine } from '../../views/app-usage.js';
-import { exitAfterFlush } from '../fatal-error.js';
-import { printNotice } from '../say.js';
-import type { RunOptions } from '../run-options.js';
+import { isChatPoll, parseChatLine } from '../../views/words/app-usage.js';
+import { exitAfterFlush } from '../basics/fatal-error.js';
+import { printNotice } from '../basics/say.js';
+import type { RunOptions } from '../basics/run-options.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { DatagramRefusalReason, NodeRecord, RefusedDatagramRecord } from '../../schema/trace.js';
 

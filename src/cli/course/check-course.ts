@@ -10,12 +10,12 @@ import {
   type ValueFile,
 } from '../../checker/course/checks.js';
 import { fileFormatDifferences } from '../../checker/course/misprints.js';
-import { exitCodes } from '../exit-codes.js';
-import { exitWithUsageError } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
-import { quoteBytes } from '../../views/byte-words.js';
-import { printable } from '../../views/printable.js';
-import { formatQuantity } from '../../views/words.js';
+import { quoteBytes } from '../../views/words/byte-words.js';
+import { printable } from '../../views/words/printable.js';
+import { formatQuantity } from '../../views/words/words.js';
 
 export type CheckCourseOptions = {
   readonly course?: readonly string[];

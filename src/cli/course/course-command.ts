@@ -4,8 +4,8 @@
  */
 import type { Command } from 'commander';
 import { courseHelp } from './course-options.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
 
 const kitHelpText = `
 Writes the scripts acceptor.sh, proposer.sh, learner.sh (also as learn.sh) and

@@ -1,9 +1,9 @@
 /** paxos-tui course-kit FOLDER: writes our own solution to the course's assignment, which needs only Node. */
 import { chmod, copyFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { exitWithUsageError } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
 /** The first line that the build writes into the kit's main file. An earlier kit is recognised by this line. */

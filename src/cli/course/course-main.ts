@@ -1,7 +1,7 @@
 /** Entry point of the programs for the course: `node paxos.cjs acceptor 1 CONFIG`. */
 import { writeStderr } from '../../node/files.js';
 import { runCourseRole } from './course.js';
-import { exitCodes } from '../exit-codes.js';
+import { exitCodes } from '../basics/exit-codes.js';
 
 function exitWithError(error: unknown): never {
   const sentence = error instanceof Error ? error.message : String(error);

@@ -2,9 +2,9 @@
 import { idsPerGroup } from '../../paxos/groups.js';
 import { isIpv4 } from '../../preset/foreign/paxos-conf.js';
 import { quote } from '../../preset/problem.js';
-import { didYouMean } from '../../views/nearest.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
-import { parseRatioText } from '../ratio.js';
+import { parseRatioText } from '../basics/ratio.js';
 
 const courseRoles = ['client', 'proposer', 'acceptor', 'learner'] as const;
 export type CourseRole = (typeof courseRoles)[number];

@@ -27,7 +27,7 @@ import {
   type StepRecord,
 } from '../../schema/trace.js';
 import { type CourseOptions, type CourseRole, courseHelp, parseCourseArguments } from './course-options.js';
-import { exitCodes } from '../exit-codes.js';
+import { exitCodes } from '../basics/exit-codes.js';
 import { signalExitCodes } from '../../schema/signal-codes.js';
 import {
   createLearnedValueWriter,
@@ -39,8 +39,8 @@ import { errorReason } from '../../schema/system-reason.js';
 import type { Readable } from 'node:stream';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
-import { printable } from '../../views/printable.js';
-import { datagramRefusalWords, ignoredReasonWords } from '../../views/message-words.js';
+import { printable } from '../../views/words/printable.js';
+import { datagramRefusalWords, ignoredReasonWords } from '../../views/words/message-words.js';
 
 // Reads the values of a course client from standard input. Reading pauses while too many values are undecided.
 
@@ -185,7 +185,7 @@ export async function createCourseLog(options: {
   const { level, configuration, runRecord, warn } = options;
   if (level === 'error') return { logRecord: () => {}, flush: () => {} };
   if (level === 'warning') return createWarningLog(configuration, warn);
-  const { createLogPrinter } = await import('../run/log-printer.js');
+  const { createLogPrinter } = await import('../output/log-printer.js');
   const isColoured = process.stderr.isTTY === true && (process.env.NO_COLOR ?? '') === '';
   const printer = createLogPrinter({ level, isColoured, isLive: true, write: (text) => process.stderr.write(text) });
   printer.print([runRecord]);

@@ -5,12 +5,12 @@
 import { loadPreset } from '../../preset/load.js';
 import { openRecording } from '../../recording/open.js';
 import type { Preset } from '../../schema/preset.js';
-import type { HomeTarget } from '../../tui/home/menu.js';
+import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/runner.js';
-import type { Installation } from '../installation.js';
-import { exitCodeWithRecording } from '../recordings/record-file.js';
-import { defaultSeed, overridesOf, type RunOptions } from '../run-options.js';
-import { printNotice } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import { exitCodeWithRecording } from '../output/record-file.js';
+import { defaultSeed, overridesOf, type RunOptions } from '../basics/run-options.js';
+import { printNotice } from '../basics/say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
@@ -84,9 +84,9 @@ export function createTargetOpener(
 
   const openStep = async (name: string, film?: string): Promise<OpenTargetResult> => {
     const [{ defaultFilm }, { findStep, stepNames }, { createTourPlayground }] = await Promise.all([
-      import('../../tui/tour/steps.js'),
-      import('../../tui/tour/tour.js'),
-      import('../play/open-playground.js'),
+      import('../../tui/state/tour-steps.js'),
+      import('../../tui/state/tour.js'),
+      import('../scenarios/open-playground.js'),
     ]);
     const step = findStep(name);
     if (step === null) return { ok: false, reason: `there is no step "${name}"; choose from ${stepNames.join(', ')}` };
@@ -109,15 +109,15 @@ export function createTargetOpener(
             to.set === undefined ? {} : { set: to.set },
           );
         case 'play':
-          return (await import('../play/open-playground.js')).openPlayground(to.scenario, installation);
+          return (await import('../scenarios/open-playground.js')).openPlayground(to.scenario, installation);
         case 'step':
           return openStep(to.name, to.film);
         case 'question':
-          return (await import('../play/open-playground.js')).openQuestion(to, installation);
+          return (await import('../scenarios/open-playground.js')).openQuestion(to, installation);
         case 'lecture':
-          return (await import('../play/open-playground.js')).openLecture(to.file, to.step, installation);
+          return (await import('../scenarios/open-playground.js')).openLecture(to.file, to.step, installation);
         case 'exhibit':
-          return (await import('./broken-version.js')).openBrokenVersion(to.name, installation);
+          return (await import('../scenarios/broken-version.js')).openBrokenVersion(to.name, installation);
         case 'recording': {
           const opened = await openRecording(to.file);
           return opened.ok ? { ok: true, session: opened.session, onViolation: () => {} } : opened;

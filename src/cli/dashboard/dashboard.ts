@@ -3,14 +3,14 @@ import { listPresets } from '../../preset/list.js';
 import { loadPreset } from '../../preset/load.js';
 import type { Playground } from '../../schema/playground.js';
 import type { Session } from '../../schema/session.js';
-import type { HomeTarget } from '../../tui/home/menu.js';
+import type { HomeTarget } from '../../tui/state/menu.js';
 import type { InitialContent } from '../../tui/runner.js';
-import { isAsciiWanted, isColourWanted } from '../output-mode.js';
+import { isAsciiWanted, isColourWanted } from '../basics/output-mode.js';
 import { loadAllEntries, builtInEntries } from './home-entries.js';
-import type { Installation } from '../installation.js';
+import type { Installation } from '../basics/installation.js';
 import { createTargetOpener } from './dashboard-targets.js';
-import { overridesOf, type RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import { overridesOf, type RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { guardTerminal } from './terminal-guard.js';
 
 /**

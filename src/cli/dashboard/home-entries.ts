@@ -1,11 +1,11 @@
 /** The entries of the home screen: lessons, presets, scenarios, broken versions, saved files and running clusters. */
 import path from 'node:path';
 import type { PresetEntry } from '../../preset/list.js';
-import type { Question } from '../../sim/scenario/questions.js';
-import type { HomeEntry } from '../../tui/home/menu.js';
-import { type GlossaryTerm, glossary, questionAbout } from '../../views/glossary.js';
-import { searchByWords } from '../../views/word-search.js';
-import type { Installation } from '../installation.js';
+import type { Question } from '../../sim/play/questions.js';
+import type { HomeEntry } from '../../tui/state/menu.js';
+import { type GlossaryTerm, glossary, questionAbout } from '../../views/words/glossary.js';
+import { searchByWords } from '../../views/words/word-search.js';
+import type { Installation } from '../basics/installation.js';
 
 /**
  * The presets in teaching order. The first one is a replicated log, which many users know from other systems. Each
@@ -154,9 +154,9 @@ export async function loadAllEntries(
     clusters,
   ] = await Promise.all([
     import('../../sim/gallery/broken-versions.js'),
-    import('../play/play-source.js'),
-    import('../../sim/scenario/questions.js'),
-    import('../prove/shipped-scenarios.js'),
+    import('../scenarios/play-source.js'),
+    import('../../sim/play/questions.js'),
+    import('../scenarios/shipped-scenarios.js'),
     import('./saved-files.js'),
     import('./saved-files.js').then(({ listLocalFiles }) => listLocalFiles(process.cwd())),
     runningClusterEntries(),

@@ -6,8 +6,8 @@ import type { Preset } from '../../schema/preset.js';
 import type { Session } from '../../schema/session.js';
 import { type TraceRecord, traceRecordsMax } from '../../schema/trace.js';
 import { createSimulatedSession, type WallClock } from '../../sim/simulated-session.js';
-import { writeRecording } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
+import { writeRecording } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
 
 const wallClock: WallClock = {
   nowMs: () => performance.now(),

@@ -1,7 +1,7 @@
 /** Starts a small process that restores the terminal if this process is killed. */
 import { type OrphanGuard, startOrphanGuard } from '../../cluster/guard.js';
 import { runtimeFolderPath } from '../../cluster/run-folder.js';
-import type { Installation } from '../installation.js';
+import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {

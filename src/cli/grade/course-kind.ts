@@ -8,7 +8,7 @@ import { readCourseFolder } from '../../course/folder.js';
 import { type CoursePlan, harnessClusterPlan } from '../../course/plan.js';
 import { hostCoursePrograms } from '../../course/session.js';
 import { randomValues } from '../host/host-course.js';
-import type { Installation } from '../installation.js';
+import type { Installation } from '../basics/installation.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type CourseTest = {

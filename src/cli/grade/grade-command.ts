@@ -2,9 +2,9 @@
 import { type Command, Option } from 'commander';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/hosted.js';
 import { createConsistencyOption, parseNodeCount } from '../host/host-command.js';
-import type { Installation } from '../installation.js';
-import { parseSeconds } from '../option-parsers.js';
-import type { RunOptions } from '../run-options.js';
+import type { Installation } from '../basics/installation.js';
+import { parseSeconds } from '../basics/option-parsers.js';
+import type { RunOptions } from '../basics/run-options.js';
 import type { GradeOptions } from './grade.js';
 
 const helpText = `

@@ -2,10 +2,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeErrorReason } from '../../schema/line-file.js';
-import { printable } from '../../views/printable.js';
-import { exitCodes } from '../exit-codes.js';
-import { reportInterruption, type Interruption, watchForInterruption } from '../interruption.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { printable } from '../../views/words/printable.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { reportInterruption, type Interruption, watchForInterruption } from '../basics/interruption.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { type Attempt, type GradeTest, type PreparedSubmission, runAttempt, type SubmissionKind } from './attempt.js';
 import {
   closingText,

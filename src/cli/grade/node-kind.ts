@@ -13,7 +13,7 @@ import {
 import { hostPrograms } from '../../hosted/hosted-session.js';
 import type { HostedRunPlan } from '../../hosted/plan.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../paxos/hosted.js';
-import type { Installation } from '../installation.js';
+import type { Installation } from '../basics/installation.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };

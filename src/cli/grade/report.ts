@@ -1,7 +1,7 @@
 /** Formats the results of all submissions as a table, as CSV and as a JUnit report. */
 import { escapeXml } from '../../recording/diagram/svg-element.js';
-import { printable } from '../../views/printable.js';
-import { shellQuoted, formatQuantity } from '../../views/words.js';
+import { printable } from '../../views/words/printable.js';
+import { shellQuoted, formatQuantity } from '../../views/words/words.js';
 import type { Attempt, GradeTest } from './attempt.js';
 
 export type Grade = {

@@ -1,6 +1,6 @@
 /** A program that passes a run without faults may still be wrong, so this file suggests a harder test. */
 import type { HostedRunPlan } from '../../hosted/plan.js';
-import { shellQuoted } from '../../views/words.js';
+import { shellQuoted } from '../../views/words/words.js';
 
 export type SeenFaults = {
   /** Whether there was a partition, a pause or a restart. */

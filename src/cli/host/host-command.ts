@@ -6,11 +6,11 @@ import { latencyDistributions, topologyNames } from '../../hosted/plan.js';
 import { defaultWorkloadSizes } from '../../hosted/workloads.js';
 import type { Concurrency, HostOptions } from './host.js';
 import type { HostCourseOptions } from './host-course.js';
-import type { Installation } from '../installation.js';
-import { parseAcceptors, parseRatio, parseSeconds, wholeNumberParser } from '../option-parsers.js';
-import { parseRatioText } from '../ratio.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import { parseAcceptors, parseRatio, parseSeconds, wholeNumberParser } from '../basics/option-parsers.js';
+import { parseRatioText } from '../basics/ratio.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 const helpText = `
 Writing a program:

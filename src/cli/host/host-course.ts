@@ -4,10 +4,10 @@ import { readCourseFolder } from '../../course/folder.js';
 import { type CoursePlan, harnessClusterPlan } from '../../course/plan.js';
 import { hostCoursePrograms } from '../../course/session.js';
 import { seededRandom } from '../../faults/random.js';
-import { isHeadless } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { type HostOptions, networkFaultRules } from './host.js';
 import { runHostedCluster } from './run-cluster.js';
 

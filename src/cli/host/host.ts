@@ -8,10 +8,10 @@ import type { NemesisName } from '../../hosted/nemesis.js';
 import type { HostedRunPlan, LatencyDistribution, TopologyName } from '../../hosted/plan.js';
 import { programFileProblem } from '../../hosted/program-file.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../paxos/hosted.js';
-import type { Installation } from '../installation.js';
-import { isHeadless } from '../output-mode.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { harderTestLines, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
 

@@ -13,21 +13,21 @@ import {
   startStandaloneNode,
 } from '../../by-hand/standalone-node.js';
 import { WorkerFailure } from '../../node/exit-codes.js';
-import { exitProcess } from '../fatal-error.js';
+import { exitProcess } from '../basics/fatal-error.js';
 import { createTunneledSockets, type TunneledSockets } from '../../node/message-sockets.js';
 import { nodeId } from '../../paxos/ballot.js';
 import type { MessageBody } from '../../paxos/hosted.js';
 import { createMachine } from '../../paxos/machine.js';
 import { parseWords, quoteWord } from '../../paxos/log/apps/words.js';
-import { createLogClient, stepLogClient } from '../../paxos/log/client.js';
+import { createLogClient, stepLogClient } from '../../paxos/log/client/client.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import { defaultLogSettings } from '../../preset/log-shape.js';
 import { writeErrorReason } from '../../schema/line-file.js';
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import type { NodeRecord } from '../../schema/trace.js';
-import { shellQuoted } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { shellQuoted } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 export type HostedNodeOptions = {
   /**

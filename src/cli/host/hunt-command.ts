@@ -2,9 +2,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type HuntFault, huntFaults } from '../../hunt/random-schedule.js';
 import { hostedWorkloads } from '../../paxos/hosted.js';
-import type { Installation } from '../installation.js';
-import { parseSeconds } from '../option-parsers.js';
-import type { RunOptions } from '../run-options.js';
+import type { Installation } from '../basics/installation.js';
+import { parseSeconds } from '../basics/option-parsers.js';
+import type { RunOptions } from '../basics/run-options.js';
 import { createConsistencyOption, parseNodeCount } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
 

@@ -7,15 +7,15 @@ import type { HuntFault } from '../../hunt/random-schedule.js';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/hosted.js';
 import { writeErrorReason } from '../../schema/line-file.js';
 import { errorReason } from '../../schema/system-reason.js';
-import { printable } from '../../views/printable.js';
-import { shellQuoted, formatQuantity } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { type Interruption, reportInterruption, watchForInterruption } from '../interruption.js';
-import { createProgressLine } from '../progress-line.js';
-import { exitCodeWithRecording, whyNotWritable, writeRecording } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { printable } from '../../views/words/printable.js';
+import { shellQuoted, formatQuantity } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { type Interruption, reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { createProgressLine } from '../output/progress-line.js';
+import { exitCodeWithRecording, whyNotWritable, writeRecording } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { createHostPlan } from './host.js';
 
 export type HuntCommandOptions = {

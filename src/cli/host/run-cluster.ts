@@ -1,22 +1,22 @@
 /** Runs hosted programs of any kind in the dashboard. Without a dashboard, runs them until there is a verdict. */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Verdict } from '../../checker/verdict.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { RunCost } from '../../schema/run-cost.js';
-import { isFault, RunCostFold, runCostLines } from '../../views/run-cost.js';
+import { isFault, RunCostFold, runCostLines } from '../../views/trace/run-cost.js';
 import type { HostedCluster } from '../../hosted/hosted-cluster.js';
 import { writeErrorReason } from '../../schema/line-file.js';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
-import { isHeadless, reportHeadlessFallback } from '../output-mode.js';
-import { checkReportJunit, propertyFindings } from '../recordings/check-report.js';
-import { exitCodeWithRecording, whyNotWritable } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
-import { shellQuoted } from '../../views/words.js';
-import { exitCodeOf, printLines, printResult } from '../run/verdict-lines.js';
-import { type SessionWatch, watchSession } from '../run/watch.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { isHeadless, reportHeadlessFallback } from '../basics/output-mode.js';
+import { checkReportJunit, propertyFindings } from '../output/check-report.js';
+import { exitCodeWithRecording, whyNotWritable } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { shellQuoted } from '../../views/words/words.js';
+import { exitCodeOf, printLines, printResult } from '../output/verdict-lines.js';
+import { type SessionWatch, watchSession } from '../output/watch.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import type { SeenFaults } from './harder-test.js';
 
 /** The checker is assumed to have caught up once no record has reached it for this long. */

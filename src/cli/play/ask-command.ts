@@ -1,9 +1,9 @@
 /** The command `ask`: answers questions about Paxos. Users find a question by any of its words. */
 import type { Command } from 'commander';
-import type { Installation } from '../installation.js';
-import { isHeadless } from '../output-mode.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
 Each question comes with an answer and an example run. You can also watch that

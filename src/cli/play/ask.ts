@@ -1,14 +1,14 @@
 /** Answers questions about Paxos in a terminal without a dashboard: `ask --headless`. */
-import { type Question, searchedQuestionText } from '../../sim/scenario/questions.js';
-import { glossary, questionAbout } from '../../views/glossary.js';
-import { searchByWords } from '../../views/word-search.js';
-import { formatList } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { indentText, reportColumns } from '../recordings/why-lines.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import { readQuestions } from './play-source.js';
+import { type Question, searchedQuestionText } from '../../sim/play/questions.js';
+import { glossary, questionAbout } from '../../views/words/glossary.js';
+import { searchByWords } from '../../views/words/word-search.js';
+import { formatList } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { indentText, reportColumns } from '../output/why-lines.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { readQuestions } from '../scenarios/play-source.js';
 
 /** Maximum number of printed answers. The best ones are printed first. */
 const answersMax = 3;

@@ -1,10 +1,10 @@
 /** The command `lecture`: shows a lecture to a class, or writes its figures and pages. */
 import type { Command } from 'commander';
-import { exitCodes } from '../exit-codes.js';
-import type { Installation } from '../installation.js';
-import { isHeadless } from '../output-mode.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 const helpText = `
 A lecture is a text file of steps. Each step stops at a moment of a run and
@@ -67,12 +67,12 @@ async function writeLecture(
   { figures, handout }: LectureOptions,
   installation: Installation,
 ): Promise<number> {
-  const { readLecture } = await import('./lecture.js');
+  const { readLecture } = await import('../scenarios/lecture.js');
   const played = await readLecture(name, installation);
   if (!played.ok) return exitWithUsageError(played.reason);
   const { lecture } = played;
   if (figures === undefined && handout === undefined) {
-    const { indentText, reportColumns } = await import('../recordings/why-lines.js');
+    const { indentText, reportColumns } = await import('../output/why-lines.js');
     const steps = lecture.steps.flatMap(({ text }, index) => [
       '',
       `${index + 1}.`,

@@ -9,9 +9,9 @@ import { escapeXml } from '../../recording/diagram/svg-element.js';
 import { errorReason } from '../../schema/system-reason.js';
 import { judgeEndedTrace } from '../../sim/scenario/verdict.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import type { Installation } from '../installation.js';
-import { runPageText } from '../recordings/export-page.js';
-import type { Lecture, LectureStep } from './lecture.js';
+import type { Installation } from '../basics/installation.js';
+import { runPageText } from '../output/export-page.js';
+import type { Lecture, LectureStep } from '../scenarios/lecture.js';
 
 /**
  * Writes one SVG per step. Each SVG shows the events since the previous step. Returns the reason for a failure, or

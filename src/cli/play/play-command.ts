@@ -1,9 +1,9 @@
 /** The command `play`: a user delivers each message by hand. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { Installation } from '../installation.js';
-import { wholeNumberParser } from '../option-parsers.js';
+import type { Installation } from '../basics/installation.js';
+import { wholeNumberParser } from '../basics/option-parsers.js';
 import type { PlayOptions } from './play.js';
-import type { RunOptions } from '../run-options.js';
+import type { RunOptions } from '../basics/run-options.js';
 
 const helpText = `
 General options that also apply:

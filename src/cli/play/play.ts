@@ -2,23 +2,23 @@
 import { createMachine } from '../../paxos/machine.js';
 import { createPlayground } from '../../sim/play/playground.js';
 import { wrapText } from '../../tui/terminal/width.js';
-import { printable } from '../../views/printable.js';
-import type { Installation } from '../installation.js';
+import { printable } from '../../views/words/printable.js';
+import type { Installation } from '../basics/installation.js';
 import { endRecordOf } from '../../sim/scenario/verdict.js';
-import { pageOutputProblem, pageText } from '../recordings/export-page.js';
-import { whyNotWritable, writeOutput } from '../recordings/record-file.js';
+import { pageOutputProblem, pageText } from '../output/export-page.js';
+import { whyNotWritable, writeOutput } from '../output/record-file.js';
 import {
   createFreePlayScript,
   type FreePlayOptions,
   givenOptionNames,
   loadScenarioScript,
   type PlayScriptResult,
-} from './play-source.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+} from '../scenarios/play-source.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 import type { Playground, PlayState } from '../../schema/playground.js';
-import { formatList, formatQuantity, knownByText } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
+import { formatList, formatQuantity, knownByText } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
 
 export type PlayOptions = RunOptions &
   FreePlayOptions & { readonly print?: true; readonly as?: 'html'; readonly out?: string };

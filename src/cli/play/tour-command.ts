@@ -1,9 +1,9 @@
 /** The command `tour`: a tutorial of small tasks. */
 import type { Command } from 'commander';
-import { isHeadless } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
 Each step is a small task: deliver messages by hand, step through a simulation,

@@ -1,9 +1,9 @@
 /** Checks the options of `explore` and turns them into the bounds of an exploration. */
-import { type PropertyName, decreePropertyNames } from '../../checker/verdict.js';
+import { type PropertyName, decreePropertyNames } from '../../checker/verdict/verdict.js';
 import { isBroadcastBug, isLogBug, type BugName } from '../../paxos/bugs.js';
 import type { Exploration } from '../../sim/explore/exploration.js';
 import { logBoundsMax, explorableLogBugs, checkedLogProperties } from '../../sim/explore/log/bounds.js';
-import { formatQuantity } from '../../views/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 
 /** The options as commander parses them. */
 export type ExploreOptions = {

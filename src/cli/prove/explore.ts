@@ -2,7 +2,7 @@
 import { isLogBug } from '../../paxos/bugs.js';
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import type { PropertyName } from '../../checker/verdict.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
 import type { Counterexample } from '../../sim/explore/single/counterexample.js';
 import { describeExplorationBounds, type Exploration, findCounterexample } from '../../sim/explore/exploration.js';
 import {
@@ -13,18 +13,18 @@ import {
   type ShardResult,
   type ShardTask,
 } from '../../sim/explore/search.js';
-import { formatQuantity, formatThousands, shellQuoted } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
+import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
 import { explorationSubject, type ExploreOptions } from './explore-options.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
-import { parseBugNames, reportBugs } from './quirk-words.js';
-import { whyNotWritable } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
+import { whyNotWritable } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 import { Worker } from 'node:worker_threads';
 import type { StartShardMessage } from './explore-core.js';
-import { createProgressLine, type ProgressOutput } from '../progress-line.js';
+import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';
 
 /** Runs the exploration. Resolves to the exit code. */
 export async function runExploreCommand(options: RunOptions & ExploreOptions): Promise<number> {

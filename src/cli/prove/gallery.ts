@@ -5,16 +5,16 @@ import { recordedSession } from '../../recording/session.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { type BrokenVersion, brokenVersionOf, allBrokenVersions } from '../../sim/gallery/broken-versions.js';
-import { formatQuantity } from '../../views/words.js';
-import { printable } from '../../views/printable.js';
-import { exitCodes } from '../exit-codes.js';
-import { replayBrokenVersion } from '../dashboard/broken-version.js';
-import { isHeadless } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import { findBug, unknownBugText } from './quirk-words.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
-import { type DecisionReport, formatDecisionReport, indentText, reportColumns } from '../recordings/why-lines.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { printable } from '../../views/words/printable.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { replayBrokenVersion } from '../scenarios/broken-version.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import { findBug, unknownBugText } from '../basics/quirk-words.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
+import { type DecisionReport, formatDecisionReport, indentText, reportColumns } from '../output/why-lines.js';
 
 export function listGallery(options: RunOptions): number {
   if (options.json === true) {

@@ -18,12 +18,12 @@ import {
   shrinkFaults,
 } from '../../sim/protocol/run-protocol.js';
 import { formatRatio } from '../../views/faults/fault-grammar.js';
-import { shellQuoted, formatQuantity, formatThousands } from '../../views/words.js';
-import { createProgressLine } from '../progress-line.js';
-import { exitCodeWithRecording, writeRecording } from '../recordings/record-file.js';
-import { defaultSeed, type RunOptions, type SimOptions } from '../run-options.js';
-import { exitCodeOf, printResult } from '../run/verdict-lines.js';
-import { exitWithUsageError } from '../say.js';
+import { shellQuoted, formatQuantity, formatThousands } from '../../views/words/words.js';
+import { createProgressLine } from '../output/progress-line.js';
+import { exitCodeWithRecording, writeRecording } from '../output/record-file.js';
+import { defaultSeed, type RunOptions, type SimOptions } from '../basics/run-options.js';
+import { exitCodeOf, printResult } from '../output/verdict-lines.js';
+import { exitWithUsageError } from '../basics/say.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 
 type ProtocolOptions = RunOptions & SimOptions;

@@ -1,10 +1,10 @@
 /** The commands `sim`, `scenario`, `gallery` and `explore`, which run Paxos in a simulated world. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { Installation } from '../installation.js';
-import { wholeNumberParser } from '../option-parsers.js';
-import type { RunOptions, SeedRange, Shard, SimOptions } from '../run-options.js';
+import type { Installation } from '../basics/installation.js';
+import { wholeNumberParser } from '../basics/option-parsers.js';
+import type { RunOptions, SeedRange, Shard, SimOptions } from '../basics/run-options.js';
 import type { ScenarioOptions } from './scenario.js';
-import { decreePropertyNames } from '../../checker/verdict.js';
+import { decreePropertyNames } from '../../checker/verdict/verdict.js';
 import { singleDecreeBoundsMax } from '../../sim/explore/single/bounds.js';
 import { logBoundsMax, checkedLogProperties } from '../../sim/explore/log/bounds.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -185,7 +185,7 @@ export function addScenarioCommand(
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
       if (names.length === 0) {
-        const { printShippedScenarios } = await import('./shipped-scenarios.js');
+        const { printShippedScenarios } = await import('../scenarios/shipped-scenarios.js');
         setExitCode(await printShippedScenarios(scenariosFolder, program.opts<RunOptions>().json === true));
         return;
       }

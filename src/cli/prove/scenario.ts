@@ -3,11 +3,11 @@ import { closeSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { writeAll } from '../../node/files.js';
 import { createMachine } from '../../paxos/machine.js';
 import { type AnswerDifference, answerDifferenceOf, replayScenario } from '../../sim/scenario/replay.js';
-import { formatQuantity } from '../../views/words.js';
-import { printable } from '../../views/printable.js';
-import { exitCodes } from '../exit-codes.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import { locateScenario, readScenarioText, unknownScenarioText } from './shipped-scenarios.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { printable } from '../../views/words/printable.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { locateScenario, readScenarioText, unknownScenarioText } from '../scenarios/shipped-scenarios.js';
 import { errorReason } from '../../schema/system-reason.js';
 
 export type ScenarioOptions = { readonly write?: true; readonly quiet?: true };

@@ -5,10 +5,10 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import * as v from 'valibot';
 import { writeWholeLines } from '../../schema/line-file.js';
-import { describeCoverageGoal } from '../../sim/coverage-goals.js';
-import { formatQuantity, formatThousands } from '../../views/words.js';
-import { exitCodes } from '../exit-codes.js';
-import type { SeedRange } from '../run-options.js';
+import { describeCoverageGoal } from '../../sim/seeds/coverage-goals.js';
+import { formatQuantity, formatThousands } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { SeedRange } from '../basics/run-options.js';
 import { errorReason } from '../../schema/system-reason.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));

@@ -5,12 +5,12 @@ import type { Preset } from '../../schema/preset.js';
 import { faultProfilesOf } from '../../sim/gallery/broken-versions.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../sim/shrink/shrink.js';
-import { seedRunners, type SeedResult, type RunMode } from '../../sim/run-seed.js';
-import { formatQuantity, formatThousands } from '../../views/words.js';
-import { printable } from '../../views/printable.js';
-import { exitCodes } from '../exit-codes.js';
-import { reportBugs } from './quirk-words.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
+import { formatQuantity, formatThousands } from '../../views/words/words.js';
+import { printable } from '../../views/words/printable.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { reportBugs } from '../basics/quirk-words.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
 type ShrinkOptions = {

@@ -11,20 +11,20 @@ import type { Preset } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { faultProfilesOf, withBugs } from '../../sim/gallery/broken-versions.js';
-import { smallPresetOf } from '../../sim/log/small-copy.js';
-import { seedRunners, type SeedResult, type RunMode } from '../../sim/run-seed.js';
-import { formatQuantity, formatThousands, shellQuoted } from '../../views/words.js';
-import { parseBugNames, reportBugs } from './quirk-words.js';
-import type { Installation } from '../installation.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
-import { missingWorkloadOf } from '../run/missing-input.js';
-import { exitCodeWithRecording, writeRecording, whyNotWritable } from '../recordings/record-file.js';
-import { defaultSeed, type RunOptions, type SimOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { smallPresetOf } from '../../sim/schedules/log/small-copy.js';
+import { seedRunners, type SeedResult, type RunMode } from '../../sim/seeds/run-seed.js';
+import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
+import type { Installation } from '../basics/installation.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { missingWorkloadOf } from '../basics/missing-input.js';
+import { exitCodeWithRecording, writeRecording, whyNotWritable } from '../output/record-file.js';
+import { defaultSeed, type RunOptions, type SimOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { isProtocolFile, simulateProtocolFile } from './protocol.js';
 import { createTrafficFormatter } from './traffic-lines.js';
-import { exitCodeOf, printResult } from '../run/verdict-lines.js';
-import { createProgressLine } from '../progress-line.js';
+import { exitCodeOf, printResult } from '../output/verdict-lines.js';
+import { createProgressLine } from '../output/progress-line.js';
 
 /** Runs the command. Resolves to the exit code. */
 export async function runSimCommand(

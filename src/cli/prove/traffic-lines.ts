@@ -15,9 +15,9 @@ import type {
   TraceRecord,
 } from '../../schema/trace.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
-import { printable } from '../../views/printable.js';
-import { datagramRefusalWords, isHeartbeat } from '../../views/message-words.js';
-import { messageKeyText, sentCopiesOf } from '../../views/step.js';
+import { printable } from '../../views/words/printable.js';
+import { datagramRefusalWords, isHeartbeat } from '../../views/words/message-words.js';
+import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 

@@ -23,12 +23,12 @@ import {
   hasReplayMismatch,
   checkReportJunit,
   checkReportLines,
-} from './check-report.js';
-import { RunCostFold } from '../../views/run-cost.js';
-import { exitCodes } from '../exit-codes.js';
-import { readWithProgress } from './read-with-progress.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+} from '../output/check-report.js';
+import { RunCostFold } from '../../views/trace/run-cost.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { readWithProgress } from '../output/read-with-progress.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 const exitCodeByVerdict = {
   holds: exitCodes.success,

@@ -3,10 +3,10 @@ import { type Command, Option } from 'commander';
 import type { CheckCourseOptions } from '../course/check-course.js';
 import type { ExportOptions } from './export.js';
 import { exportFormats } from './export-formats.js';
-import type { Installation } from '../installation.js';
-import { parseAcceptors, wholeNumberParser } from '../option-parsers.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import type { Installation } from '../basics/installation.js';
+import { parseAcceptors, wholeNumberParser } from '../basics/option-parsers.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 const recordingArgument = 'a recording (may be truncated)';
 

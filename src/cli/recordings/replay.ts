@@ -1,14 +1,14 @@
 /** paxos-tui replay FILE: opens a recording in the dashboard, or prints it and its verdict. */
 import { openRecording } from '../../recording/open.js';
-import { isHeadless, reportHeadlessFallback } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
+import { isHeadless, reportHeadlessFallback } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { once } from 'node:events';
 import type { ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { reportResult } from '../run/attach.js';
-import { watchSession } from '../run/watch.js';
-import { readWithProgress } from './read-with-progress.js';
+import { watchSession } from '../output/watch.js';
+import { readWithProgress } from '../output/read-with-progress.js';
 
 export async function replayRecording(
   file: string,

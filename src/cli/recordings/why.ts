@@ -2,16 +2,16 @@
 import { DecisionCertifier } from '../../checker/certificate/certificate.js';
 import { FinalBlockedReason } from '../../checker/blocked/blocked-reason.js';
 import { createJudge } from '../../checker/judge.js';
-import type { Verdict } from '../../checker/verdict.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 import { isHosted, decisionUnitOf } from '../../paxos/configuration.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
-import { printable } from '../../views/printable.js';
-import { exitCodes } from '../exit-codes.js';
-import { readWithProgress } from './read-with-progress.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import { type DecisionReport, formatDecisionReport, reportColumns } from './why-lines.js';
+import { printable } from '../../views/words/printable.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { readWithProgress } from '../output/read-with-progress.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { type DecisionReport, formatDecisionReport, reportColumns } from '../output/why-lines.js';
 
 export async function runWhyCommand(file: string, decreeText: string | null, isJson: boolean): Promise<number> {
   const asked = decreeText === null ? null : parseDecree(decreeText);

@@ -1,15 +1,15 @@
 /** paxos-tui attach [URL]: opens a dashboard for a running cluster, or prints its events. */
 import { attachSession } from '../../cluster/attached-session.js';
 import { findRunningClusters } from '../../cluster/run-folder.js';
-import { isHeadless, reportHeadlessFallback } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import type { Verdict } from '../../checker/verdict.js';
+import { isHeadless, reportHeadlessFallback } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { Session } from '../../schema/session.js';
-import { reportInterruption, watchForInterruption } from '../interruption.js';
-import { exitCodeOf, printResult } from './verdict-lines.js';
-import { type SessionWatch, type WatchContext, watchSession } from './watch.js';
+import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { exitCodeOf, printResult } from '../output/verdict-lines.js';
+import { type SessionWatch, type WatchContext, watchSession } from '../output/watch.js';
 
 /**
  * Attaches to the cluster that this user has started. If several are running, opens the home screen, which lists them.

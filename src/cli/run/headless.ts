@@ -5,18 +5,18 @@
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { Preset } from '../../schema/preset.js';
-import { exitCodes } from '../exit-codes.js';
+import { exitCodes } from '../basics/exit-codes.js';
 import type { EndingSignal } from '../../schema/signal-codes.js';
-import { reportHeadlessFallback } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import { type Interruption, reportInterruption, watchForInterruption } from '../interruption.js';
-import { reportBugs } from '../prove/quirk-words.js';
-import { exitCodeWithRecording, whyNotWritable } from '../recordings/record-file.js';
-import { overridesOf, type RunOptions } from '../run-options.js';
-import { exitWithUsageError, printNotice } from '../say.js';
-import { formatList } from '../../views/words.js';
+import { reportHeadlessFallback } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import { type Interruption, reportInterruption, watchForInterruption } from '../basics/interruption.js';
+import { reportBugs } from '../basics/quirk-words.js';
+import { exitCodeWithRecording, whyNotWritable } from '../output/record-file.js';
+import { overridesOf, type RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+import { formatList } from '../../views/words/words.js';
 import { loadPreset } from '../../preset/load.js';
-import { missingWorkloadOf } from './missing-input.js';
+import { missingWorkloadOf } from '../basics/missing-input.js';
 
 /** Runs the cluster. Resolves to the exit code after all processes of the cluster have exited. */
 async function runHeadless(
@@ -59,8 +59,8 @@ async function judgeCluster(
 ): Promise<number> {
   // This code is loaded while the workers start.
   const [{ watchSession }, { exitCodeOf, printExpectation, printResult }] = await Promise.all([
-    import('./watch.js'),
-    import('./verdict-lines.js'),
+    import('../output/watch.js'),
+    import('../output/verdict-lines.js'),
   ]);
   const { timeScale } = paces[pace];
   let readyAtMs: number | null = null;

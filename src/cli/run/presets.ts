@@ -1,7 +1,7 @@
 /** paxos-tui presets: lists the presets, with one line for each. */
 import { listPresets } from '../../preset/list.js';
-import type { Installation } from '../installation.js';
-import { exitCodes } from '../exit-codes.js';
+import type { Installation } from '../basics/installation.js';
+import { exitCodes } from '../basics/exit-codes.js';
 
 /** Prints the list as text, or with `isJson` as one JSON object per line. */
 export async function printPresets(installation: Installation, isJson: boolean): Promise<number> {

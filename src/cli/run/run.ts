@@ -1,9 +1,9 @@
 /** paxos-tui PRESET: runs a preset, either live or simulated, with or without the dashboard. */
-import { isHeadless } from '../output-mode.js';
-import type { Installation } from '../installation.js';
-import { whyNotWritable } from '../recordings/record-file.js';
-import type { RunOptions } from '../run-options.js';
-import { exitWithUsageError } from '../say.js';
+import { isHeadless } from '../basics/output-mode.js';
+import type { Installation } from '../basics/installation.js';
+import { whyNotWritable } from '../output/record-file.js';
+import type { RunOptions } from '../basics/run-options.js';
+import { exitWithUsageError } from '../basics/say.js';
 
 /** Runs a preset. `nameOrPath` is null for the home screen. Resolves to the exit code. */
 export async function runPreset(

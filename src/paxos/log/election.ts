@@ -29,7 +29,7 @@ import {
 import { type Effect, persist, send, setTimer } from '../effect.js';
 import type { MemberConfiguration, Member } from '../members.js';
 import { startLeader } from './leader.js';
-import { memberOf } from './membership.js';
+import { memberOf } from './membership/membership.js';
 import type { LogMessage } from '../message.js';
 import {
   currentConfiguration,

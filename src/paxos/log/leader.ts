@@ -5,9 +5,9 @@
  */
 import { type Ballot, maxSlot, type NodeId, type Slot, slotPlus } from '../ballot.js';
 import { type Effect, send, setTimer } from '../effect.js';
-import { deferChange, takeReadyChange } from './membership-change.js';
+import { deferChange, takeReadyChange } from './membership/membership-change.js';
 import { batchLengthMax, countFittingBatches, noOp } from '../command.js';
-import { configurationAt } from './membership.js';
+import { configurationAt } from './membership/membership.js';
 import {
   type Commander,
   type CommandQueue,

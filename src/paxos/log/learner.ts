@@ -21,12 +21,12 @@ import {
   matchesStateHashes,
   takeSnapshotIfDue,
   sendSnapshotOffer,
-} from './snapshots.js';
+} from './snapshots/snapshots.js';
 import { type Replica, recordDecision, hasMembers, knownLeader } from './state.js';
 import { digestOfText, extendHistoryHash } from '../digest.js';
 import { chatLinesOf, executeBatch, addAnswer, type AnswersBySession, sendAnswers } from './state-machine.js';
-import { answerChangeWhenSafe, completeChanges } from './membership-change.js';
-import { changeMembers, isMembersOperationIn } from './membership.js';
+import { answerChangeWhenSafe, completeChanges } from './membership/membership-change.js';
+import { changeMembers, isMembersOperationIn } from './membership/membership.js';
 import { update } from '../update.js';
 import { stepDownIfDecisionsPreempt } from './election.js';
 import type { LogMessage } from '../message.js';

@@ -1,13 +1,13 @@
 /** Recovery: reads a replica's disk records to restore what it promised, accepted, learned and applied. */
 import type { Effect, PersistRecord } from '../effect.js';
 import { type StateDump, trueSentences } from '../machine-options.js';
-import { checkpointOf, recoverCompactedBelow, recoverSnapshot } from './snapshots.js';
-import { type Bootstrap, reportBlocked, recordInitialConfiguration } from './bootstrap.js';
+import { checkpointOf, recoverCompactedBelow, recoverSnapshot } from './snapshots/snapshots.js';
+import { type Bootstrap, reportBlocked, recordInitialConfiguration } from './membership/bootstrap.js';
 import { type Replica, hasMembers } from './state.js';
-import { takeSnapshot } from './snapshot-transfer.js';
+import { takeSnapshot } from './snapshots/snapshot-transfer.js';
 import { type Ballot, compareBallots, maxSlot, type Slot, slotPlus } from '../ballot.js';
 import { applyDecided, reportChatLines } from './learner.js';
-import { createMembership } from './membership.js';
+import { createMembership } from './membership/membership.js';
 
 /** Restores all records, and then applies the decided slots above the snapshot again. */
 export function recoverReplica(replica: Replica, records: readonly PersistRecord[], effects: Effect[]): void {

@@ -17,7 +17,7 @@ import {
   learnDecisionsBelow,
   persistDecidedBelow,
 } from './learner.js';
-import { createLogClient, stepLogClient, pendingWorkOfClient } from './client.js';
+import { createLogClient, stepLogClient, pendingWorkOfClient } from './client/client.js';
 import { fillHole, resendAccepts, countVotes, proposeNext } from './leader.js';
 import {
   createBootstrap,
@@ -36,14 +36,14 @@ import {
   mayAcceptJoinReply,
   recordInitialConfiguration,
   requestLogIdentities,
-} from './bootstrap.js';
+} from './membership/bootstrap.js';
 import {
   handleSnapshotTimer,
   handleDurableSnapshot,
   handleSnapshotPart,
   handleSnapshotRequest,
   handleStateHash,
-} from './snapshots.js';
+} from './snapshots/snapshots.js';
 import {
   handleElectionTimeout,
   handlePreVoteTimeout,
@@ -67,10 +67,10 @@ import { createReplica, hasMembers, ownsBallot, type Replica } from './state.js'
 import { type LogSettings, replicasOf } from '../log-settings.js';
 import { logTimerWaits, prepareSendsMax } from './timing.js';
 import { acceptProposal, handlePrepare, sendRejection } from './acceptor.js';
-import { completeChanges, recordFollowerStatus } from './membership-change.js';
+import { completeChanges, recordFollowerStatus } from './membership/membership-change.js';
 import type { MemberConfiguration } from '../members.js';
 import { forwardReply, handleCommands, handleRead, redirectOrForward, serveReads } from './requests.js';
-import { createMembership } from './membership.js';
+import { createMembership } from './membership/membership.js';
 
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };

@@ -8,7 +8,7 @@ import { type Command, parseCommands, batchLengthMax, formatAnswer } from '../co
 import { isAsciiWithoutQuotes } from '../digest.js';
 import { type Bugs, noBugs } from '../bugs.js';
 import { detachedCopy } from './apps/words.js';
-import { letterMCode } from './membership.js';
+import { letterMCode } from './membership/membership.js';
 import { formatField, parseFields, parseInteger, parsePairs } from '../base-36.js';
 import { bank } from './apps/bank.js';
 import { chat } from './apps/chat.js';

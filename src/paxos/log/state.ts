@@ -6,7 +6,7 @@ import { type Ballot, decreeNumber, type NodeId, type Proposal, type Slot, maxSl
 import type { Effect } from '../effect.js';
 import type { Bugs } from '../bugs.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId } from '../members.js';
-import { configurationAt, memberOf, type Membership } from './membership.js';
+import { configurationAt, memberOf, type Membership } from './membership/membership.js';
 import { type LogSettings, replicasOf } from '../log-settings.js';
 import { update } from '../update.js';
 import type { AppName } from '../app.js';
@@ -14,7 +14,7 @@ import type { Command } from '../command.js';
 import { emptyHistoryHash } from '../digest.js';
 import { createExecutor, type Executor } from './state-machine.js';
 import type { Pvalue } from '../message.js';
-import { createStoredSnapshots, type SnapshotFetch, type StoredSnapshots } from './snapshot-transfer.js';
+import { createStoredSnapshots, type SnapshotFetch, type StoredSnapshots } from './snapshots/snapshot-transfer.js';
 
 export type Replica = {
   readonly self: NodeId;

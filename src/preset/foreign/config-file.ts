@@ -4,7 +4,7 @@
  * are numbered from 0. The file needs 2f+1 lines to tolerate f failed replicas.
  */
 
-import { formatQuantity } from '../../views/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import type { Mistake } from '../problem.js';
 
 type ReplicasConfig = {

@@ -2,7 +2,7 @@
  * Recognises a file by its name and its content. The program can read some kinds of files. For other known kinds, it
  * gives advice.
  */
-import { shellQuoted } from '../../views/words.js';
+import { shellQuoted } from '../../views/words/words.js';
 import { parseReplicaLine } from './config-file.js';
 import { isPaxosConf } from './paxos-conf.js';
 import { fileAndLine } from '../problem.js';

@@ -3,7 +3,7 @@
  * one per line. The first process has id 0, the second has id 1, and so on.
  */
 
-import { formatQuantity } from '../../views/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import type { Mistake } from '../problem.js';
 
 /** A line of hosts.txt. `lineNumber` is its number in the file, or in the script that writes the file. */

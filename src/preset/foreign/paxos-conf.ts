@@ -7,7 +7,7 @@
  * client and clients=239.0.0.1:5000 are all accepted.
  */
 import { type MulticastGroup, type GroupName, groupNames } from '../../paxos/groups.js';
-import { didYouMean } from '../../views/nearest.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { type Mistake, quote } from '../problem.js';
 
 type PaxosConf = {

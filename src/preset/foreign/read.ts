@@ -6,7 +6,7 @@ import { mistakesOfLaunches, readRunScript } from './run-script.js';
 import { type DataPath, formatMistakes, type Mistake, fileAndLine, type UncheckedPresetResult } from '../problem.js';
 import { readPaxosConf } from './paxos-conf.js';
 import type { SingleDecreeInput, LogInput, MulticastInput } from '../shape.js';
-import { formatQuantity } from '../../views/words.js';
+import { formatQuantity } from '../../views/words/words.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {
   const result = readRunScript(text);

@@ -16,11 +16,11 @@ import type { Message } from '../../paxos/message.js';
 import type { NodeRecord, ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { lifelineOrder } from '../../views/diagram/drawing.js';
 import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';
-import { isHeartbeat } from '../../views/message-words.js';
-import { hasEffect, messageKeyText, type SentCopy, sentCopiesOf, withoutCause } from '../../views/step.js';
-import { TurningPointFold } from '../../views/diagram/turning-points.js';
+import { isHeartbeat } from '../../views/words/message-words.js';
+import { hasEffect, messageKeyText, type SentCopy, sentCopiesOf, withoutCause } from '../../views/trace/step.js';
+import { TurningPointFold } from '../../views/trace/turning-points.js';
 import { type Mark, markOfProcess, marksOfStep } from './marks.js';
-import { CausalOrder } from '../../checker/causal.js';
+import { CausalOrder } from '../../checker/verdict/causal.js';
 
 export type Lifeline = {
   readonly node: NodeId;

@@ -4,9 +4,9 @@ import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
-import { shortHostedMessageWords } from '../../views/hosted-words.js';
-import { batchWords, shortOperation, slotWords } from '../../views/log-words.js';
-import { formatProposal } from '../../views/words.js';
+import { shortHostedMessageWords } from '../../views/words/hosted-words.js';
+import { batchWords, shortOperation, slotWords } from '../../views/words/log-words.js';
+import { formatProposal } from '../../views/words/words.js';
 
 export type MarkType =
   | 'submit'

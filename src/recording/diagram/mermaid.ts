@@ -1,7 +1,7 @@
 /** Formats a space-time diagram as a Mermaid sequence diagram, which many wikis and code hosts can draw. */
 import type { BallotFormatter } from '../../paxos/ballot.js';
-import { printable, lineCharactersMax, limitTextLength } from '../../views/printable.js';
-import { messageWords } from '../../views/message-words.js';
+import { printable, lineCharactersMax, limitTextLength } from '../../views/words/printable.js';
+import { messageWords } from '../../views/words/message-words.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
 
 export function mermaidOf({ title, lifelines, moments, arrows, ballotText }: Diagram): string {

@@ -5,13 +5,13 @@
  * Vector clocks are computed from the causes in the trace. An event that the log omits does not advance a clock, but
  * its messages still pass the clock on.
  */
-import { CausalOrder } from '../../checker/causal.js';
+import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { ballotFormatterOf, labelOf, type Protocol, protocolOf } from '../../paxos/configuration.js';
 import type { RunStartRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
-import { messageWords } from '../../views/message-words.js';
-import { printable, lineCharactersMax, limitTextLength } from '../../views/printable.js';
-import { formatNodes } from '../../views/words.js';
+import { messageWords } from '../../views/words/message-words.js';
+import { printable, lineCharactersMax, limitTextLength } from '../../views/words/printable.js';
+import { formatNodes } from '../../views/words/words.js';
 import { marksOfStep } from './marks.js';
 import { type DiagramSelection, isInWindow, isSelected } from './diagram.js';
 

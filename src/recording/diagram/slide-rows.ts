@@ -4,9 +4,9 @@ import { ballotFormatterOf, type ClusterLayout, protocolOf } from '../../paxos/c
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';
-import { TurningPointFold } from '../../views/diagram/turning-points.js';
-import { type MessagePhase, messagePhase, messageWords } from '../../views/message-words.js';
-import { messageKeyText, sentCopiesOf } from '../../views/step.js';
+import { TurningPointFold } from '../../views/trace/turning-points.js';
+import { type MessagePhase, messagePhase, messageWords } from '../../views/words/message-words.js';
+import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 import type { Arrow } from './diagram.js';
 import { type Mark, markOfProcess, marksOfStep } from './marks.js';
 

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, labelOf, rolesOf } from '../../paxos/configuration.js';
 import { foldedColumns, lifelineOrder } from '../../views/diagram/drawing.js';
-import { limitTextLength } from '../../views/printable.js';
+import { limitTextLength } from '../../views/words/printable.js';
 import type { SlideRow } from './slide-rows.js';
 import { arrowTip, boxColoursOf, colours, phaseColours, roleFills } from './svg.js';
 import { element, escapeXml, textElement } from './svg-element.js';

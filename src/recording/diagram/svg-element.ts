@@ -1,5 +1,5 @@
 /** Formats SVG elements with their attributes, and escapes text. */
-import { printable } from '../../views/printable.js';
+import { printable } from '../../views/words/printable.js';
 
 export type Attributes = { readonly [name: string]: string | number };
 

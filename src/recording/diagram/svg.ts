@@ -2,12 +2,12 @@
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import type { Arrow, Diagram, Lifeline } from './diagram.js';
 import type { Mark, MarkType } from './marks.js';
-import { lineCharactersMax, limitTextLength } from '../../views/printable.js';
+import { lineCharactersMax, limitTextLength } from '../../views/words/printable.js';
 import { element, escapeXml, textElement } from './svg-element.js';
 import { type SvgLayout, layoutOf, diagramSizes, textWidthOf } from './svg-layout.js';
 import type { Message } from '../../paxos/message.js';
-import { type MessagePhase, messagePhase, messageWords } from '../../views/message-words.js';
-import { formatProposal } from '../../views/words.js';
+import { type MessagePhase, messagePhase, messageWords } from '../../views/words/message-words.js';
+import { formatProposal } from '../../views/words/words.js';
 import type { Role } from '../../paxos/configuration.js';
 
 const styleSheet = [

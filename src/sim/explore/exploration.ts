@@ -1,5 +1,5 @@
 /** The subjects of the model checker: single decrees, or a replicated log. Both use the same search. */
-import type { PropertyName } from '../../checker/verdict.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
 import { logNodeFunctions } from '../../paxos/log/replica.js';
 import { type BugName, bugsOf } from '../../paxos/bugs.js';
 import { describeSingleDecreeBounds, type SingleDecreeBounds } from './single/bounds.js';

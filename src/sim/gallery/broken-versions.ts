@@ -18,8 +18,8 @@ import {
   logBugDescriptions,
 } from './bug-descriptions.js';
 import { singleDecreeBugSetupOf, logBugSetupOf } from './bug-setups.js';
-import { defaultLogProfile, type LogFaultProfile } from '../log/log-faults.js';
-import { defaultProfile, type SingleDecreeFaultProfile } from '../profile.js';
+import { defaultLogProfile, type LogFaultProfile } from '../schedules/log/log-faults.js';
+import { defaultProfile, type SingleDecreeFaultProfile } from '../schedules/profile.js';
 
 export type BrokenSingleDecreeVersion = BugDescription & { readonly name: SingleDecreeBugName };
 export type BrokenLogVersion = BugDescription & { readonly name: LogBugName };

@@ -1,5 +1,5 @@
 /** Describes each bug: what is wrong, which property it violates first, and which real system or paper had it. */
-import type { PropertyName } from '../../checker/verdict.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
 import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../paxos/bugs.js';
 
 export type BugDescription = {

@@ -7,7 +7,7 @@
  */
 import { isSameMessageKey } from '../../faults/held-messages.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
-import { type PropertyName, sortAgreementFirst } from '../../checker/verdict.js';
+import { type PropertyName, sortAgreementFirst } from '../../checker/verdict/verdict.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type {
   Playground,
@@ -22,18 +22,18 @@ import type {
 import type { DeliveryFaultRecord, TraceRecord } from '../../schema/trace.js';
 import { explainClusterRoles, explainManualMoves, explainRecord } from '../../views/explain/explain.js';
 import { VotingStatus, type BallotProgress } from '../../views/explain/voting-status.js';
-import { formatProposal } from '../../views/words.js';
-import type { Datagram } from '../process.js';
+import { formatProposal } from '../../views/words/words.js';
+import type { Datagram } from '../world/process.js';
 import { replayScenario } from '../scenario/replay.js';
 import { commandNames, playCommand } from '../scenario/commands.js';
-import { isInjectedMessage } from '../manual-world.js';
+import { isInjectedMessage } from '../world/manual-world.js';
 import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../scenario/scenario-world.js';
 import { commandSentence, type ScenarioScript } from './script.js';
 import { isSameBallot, type NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
 import { isWordPrefix } from '../scenario/selection.js';
 import { formatMessage, formatTimer } from '../scenario/words.js';
-import { isAlive, type NodeView } from '../../views/node-view.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 
 type PlaygroundOptions = {
   readonly title: string;

@@ -4,8 +4,8 @@
  */
 import type { TraceRecord } from '../../schema/trace.js';
 import { messageNoun } from '../../views/explain/explanation-words.js';
-import { firedTimerText } from '../../views/log-words.js';
-import { formatList } from '../../views/words.js';
+import { firedTimerText } from '../../views/words/log-words.js';
+import { formatList } from '../../views/words/words.js';
 import type { CommandBlock } from '../scenario/replay.js';
 
 type ScriptStep = {

@@ -1,17 +1,17 @@
 /** Runs a user's protocol in virtual time under given or random faults, and finds the fewest faults that break it. */
 import { createJudge } from '../../checker/judge.js';
 import { decidedNodesState } from '../../checker/hosted/answered.js';
-import type { ExpectationState, Verdict } from '../../checker/verdict.js';
+import type { ExpectationState, Verdict } from '../../checker/verdict/verdict.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import { noFault, type FaultRule } from '../../faults/settings.js';
 import { type NodeId, nodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout } from '../../paxos/configuration.js';
 import type { NodeAction, Preset, TimedEvent } from '../../schema/preset.js';
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
-import { drawFaultRules, pick } from '../faults.js';
-import { isUp } from '../nodes.js';
-import { defaultProfile } from '../profile.js';
-import { createWorld, loopbackPace, type World } from '../world.js';
+import { drawFaultRules, pick } from '../schedules/faults.js';
+import { isUp } from '../world/nodes.js';
+import { defaultProfile } from '../schedules/profile.js';
+import { createWorld, loopbackPace, type World } from '../world/world.js';
 import { brokenRule, createProtocolMachine, type UserNode, type UserProtocol } from './protocol-machine.js';
 
 /**

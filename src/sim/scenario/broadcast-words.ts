@@ -9,10 +9,10 @@ import { isSameConfiguration, hasOtherDisk, noDisk } from '../../paxos/broadcast
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { MemberConfiguration, Member } from '../../paxos/members.js';
-import { messageWords } from '../../views/message-words.js';
-import { shortOperation } from '../../views/log-words.js';
-import { hexId } from '../disk.js';
-import { secondProcessKey } from '../nodes.js';
+import { messageWords } from '../../views/words/message-words.js';
+import { shortOperation } from '../../views/words/log-words.js';
+import { hexId } from '../world/disk.js';
+import { secondProcessKey } from '../world/nodes.js';
 
 /** The seed of every scenario, so that its disks always have the same ids. */
 export const scenarioSeed = 0;

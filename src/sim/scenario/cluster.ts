@@ -8,8 +8,8 @@ import {
   paxosProtocolOf,
 } from '../../paxos/configuration.js';
 import { crashPoints } from '../../paxos/node-runner.js';
-import { parseMessageType } from '../../views/message-words.js';
-import { formatQuantity } from '../../views/words.js';
+import { parseMessageType } from '../../views/words/message-words.js';
+import { formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
 import { appNames } from '../../paxos/app.js';

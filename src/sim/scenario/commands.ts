@@ -9,9 +9,9 @@ import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { replicasOf } from '../../paxos/log-settings.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { toClientInput } from '../../views/request-problems.js';
-import { readDisk } from '../disk.js';
-import { LogProgress } from '../log/progress.js';
+import { toClientInput } from '../../views/faults/request-problems.js';
+import { readDisk } from '../world/disk.js';
+import { LogProgress } from '../schedules/log/progress.js';
 import {
   diskOf,
   endNode,
@@ -25,8 +25,8 @@ import {
   restartNode,
   resumeNode,
   startSecondProcess,
-} from '../nodes.js';
-import type { Datagram } from '../process.js';
+} from '../world/nodes.js';
+import type { Datagram } from '../world/process.js';
 import {
   duplicateMessage,
   expirePendingTimer,
@@ -37,7 +37,7 @@ import {
   discardOldTimers,
   completeHeldSync,
   loseMessage,
-} from '../manual-world.js';
+} from '../world/manual-world.js';
 import { parseCluster } from './cluster.js';
 import { faultCommands, nodeFaultCommand } from './fault-commands.js';
 import { leaderCommands } from './leader-commands.js';
@@ -58,7 +58,7 @@ import {
   describeDatagram,
   runWithNode,
 } from './scenario-world.js';
-import { didYouMean } from '../../views/nearest.js';
+import { didYouMean } from '../../views/words/nearest.js';
 import { blockedReasonIn, verdictLines } from './verdict.js';
 import { describeRecord, describeSend, formatPersist, formatTimer } from './words.js';
 

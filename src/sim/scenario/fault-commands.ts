@@ -16,9 +16,9 @@ import {
 } from '../../views/faults/fault-grammar.js';
 import { faultEndedBy, inactiveFaultOf, nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
 import { parseFault } from '../../views/faults/parse-fault.js';
-import { messageNamesIn, replaceMessageNames } from '../../views/message-words.js';
-import { injectNodeFault, nodeOfProcess } from '../nodes.js';
-import { releaseMessage } from '../manual-world.js';
+import { messageNamesIn, replaceMessageNames } from '../../views/words/message-words.js';
+import { injectNodeFault, nodeOfProcess } from '../world/nodes.js';
+import { releaseMessage } from '../world/manual-world.js';
 import { selectDatagram } from './selection.js';
 import {
   type ScenarioCommand,

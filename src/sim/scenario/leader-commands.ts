@@ -4,9 +4,9 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { MessageType } from '../../paxos/message.js';
 import { replicasOf } from '../../paxos/log-settings.js';
-import { isDown, nodeOfProcess, processKeyOf } from '../nodes.js';
-import type { Datagram } from '../process.js';
-import { deliverMessage, dropMessage, expirePendingTimer } from '../manual-world.js';
+import { isDown, nodeOfProcess, processKeyOf } from '../world/nodes.js';
+import type { Datagram } from '../world/process.js';
+import { deliverMessage, dropMessage, expirePendingTimer } from '../world/manual-world.js';
 import {
   describeNewRecords,
   type CommandResult,

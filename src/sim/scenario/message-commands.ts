@@ -3,7 +3,7 @@ import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
-import type { Datagram } from '../process.js';
+import type { Datagram } from '../world/process.js';
 import {
   logMessageSyntaxes,
   messageSyntaxes,
@@ -12,7 +12,7 @@ import {
   parseMessage,
   parseNodeWithDisk,
 } from './message-parser.js';
-import { deliverMessage, faultOnDelivery, injectMessage } from '../manual-world.js';
+import { deliverMessage, faultOnDelivery, injectMessage } from '../world/manual-world.js';
 import {
   withNodeNumbers,
   selectDatagram,

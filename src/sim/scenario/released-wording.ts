@@ -6,8 +6,8 @@
  */
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { datagramRefusalWords } from '../../views/message-words.js';
-import { plainIgnoredReason, plainResult } from '../../views/recorded-words.js';
+import { datagramRefusalWords } from '../../views/words/message-words.js';
+import { plainIgnoredReason, plainResult } from '../../views/words/recorded-words.js';
 import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from './selection.js';
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };

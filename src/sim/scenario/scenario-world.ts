@@ -14,10 +14,10 @@ import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { nodeOfProcess, processKeyOf, processNumberOf } from '../nodes.js';
-import type { Datagram } from '../process.js';
-import { createManualWorld, bootstrapCluster, skipElection, type ManualWorld } from '../manual-world.js';
-import { quorumWords } from '../../views/words.js';
+import { nodeOfProcess, processKeyOf, processNumberOf } from '../world/nodes.js';
+import type { Datagram } from '../world/process.js';
+import { createManualWorld, bootstrapCluster, skipElection, type ManualWorld } from '../world/manual-world.js';
+import { quorumWords } from '../../views/words/words.js';
 import { scenarioSeed } from './broadcast-words.js';
 import { describeRecord, describeSend, type NodeLabel, describeMilestones } from './words.js';
 

@@ -1,13 +1,13 @@
 /** Finds the messages in flight that a command names. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { groupNames, groupOf } from '../../paxos/groups.js';
-import { nodeOfProcess } from '../nodes.js';
+import { nodeOfProcess } from '../world/nodes.js';
 import { memberIdStride } from '../../paxos/members.js';
 import type { MessageType } from '../../paxos/message.js';
-import type { Datagram } from '../process.js';
+import type { Datagram } from '../world/process.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import { currentTimerType } from '../../schema/released-names.js';
-import { messageName, parseMessageType } from '../../views/message-words.js';
+import { messageName, parseMessageType } from '../../views/words/message-words.js';
 import { formatMessage } from './words.js';
 
 export type DatagramSelection =

@@ -1,7 +1,7 @@
 /** Returns the checker's verdict on a scenario so far: one line, or one line for each violated property. */
 import { createEndRecord } from '../../schema/trace.js';
 import { createJudge } from '../../checker/judge.js';
-import type { Verdict } from '../../checker/verdict.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
 import { BlockedReason } from '../../checker/blocked/blocked-reason.js';
 import type { RunEndRecord, TraceRecord } from '../../schema/trace.js';
 

@@ -20,17 +20,17 @@ import {
   logTimerWords,
   shortOperation,
   slotValueWords,
-} from '../../views/log-words.js';
+} from '../../views/words/log-words.js';
 import {
   broadcastTimerWords,
   messageWords,
   ignoredReasonWords,
   datagramRefusalWords,
-} from '../../views/message-words.js';
+} from '../../views/words/message-words.js';
 import type { Message } from '../../paxos/message.js';
 import { isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { formatProposal } from '../../views/words.js';
+import { formatProposal } from '../../views/words/words.js';
 import { nodeFaultScenarioText } from '../../views/faults/node-fault-kinds.js';
 import { describeBroadcastEffect, describeBroadcastRecord, describeBroadcastMessage } from './broadcast-words.js';
 

@@ -22,7 +22,7 @@ import type { ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.j
 import { identityRenaming, type ManualAction, type ManualCommand, renameAction } from './manual-command.js';
 import { ballotsOpenedBy } from './script-runner.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { messageKeyText } from '../../views/step.js';
+import { messageKeyText } from '../../views/trace/step.js';
 
 /** The part of a trace that is converted. */
 export type TraceSelection = {

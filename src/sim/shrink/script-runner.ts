@@ -7,10 +7,10 @@ import { type Ballot, formatBallot, isSameBallot, type NodeId } from '../../paxo
 import { allNodes } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
-import type { PropertyName, Violation } from '../../checker/verdict.js';
+import type { PropertyName, Violation } from '../../checker/verdict/verdict.js';
 import { unknownDiskId } from '../../schema/datagram.js';
-import { diskOf, endNode, isDown, openDecree, restartNode, submitInput } from '../nodes.js';
-import type { Datagram } from '../process.js';
+import { diskOf, endNode, isDown, openDecree, restartNode, submitInput } from '../world/nodes.js';
+import type { Datagram } from '../world/process.js';
 import {
   bootstrapCluster,
   completeHeldSync,
@@ -23,7 +23,7 @@ import {
   type ManualWorld,
   type PendingTimer,
   skipElection,
-} from '../manual-world.js';
+} from '../world/manual-world.js';
 import { isWordPrefix } from '../scenario/selection.js';
 import { formatMessage, formatTimer } from '../scenario/words.js';
 import {

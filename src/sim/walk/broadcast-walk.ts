@@ -8,8 +8,8 @@
 import { firstDecree } from '../../schema/preset.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Message, MessageType } from '../../paxos/message.js';
-import { messageName } from '../../views/message-words.js';
-import { formatList } from '../../views/words.js';
+import { messageName } from '../../views/words/message-words.js';
+import { formatList } from '../../views/words/words.js';
 import { deliverDelayedMessages, type DeliveryFilter, processNamesOf, type RandomWalk } from './random-walk.js';
 import type { ManualProcess, InFlightMessage } from './manual-cluster.js';
 

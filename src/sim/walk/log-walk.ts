@@ -7,13 +7,13 @@
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
-import { generateOperation } from '../../paxos/log/client.js';
+import { generateOperation } from '../../paxos/log/client/client.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
 import { deliverDelayedMessages, processNamesOf, type RandomWalk } from './random-walk.js';
 import type { ManualProcess, InFlightMessage } from './manual-cluster.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import { isMembersOperation } from '../../paxos/log/membership.js';
+import { isMembersOperation } from '../../paxos/log/membership/membership.js';
 import type { TraceRecord } from '../../schema/trace.js';
 
 export type LogWalk = {

@@ -14,8 +14,8 @@ import type { Random } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { NodeObservation } from '../../schema/trace-level.js';
 import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
-import { crashDisk, type Disk, formatDisk, readDisk, syncBatch, writeBatch, hexId } from '../disk.js';
-import { createTraceWriter, type TraceWriter } from '../process.js';
+import { crashDisk, type Disk, formatDisk, readDisk, syncBatch, writeBatch, hexId } from '../world/disk.js';
+import { createTraceWriter, type TraceWriter } from '../world/process.js';
 import { update } from '../../paxos/update.js';
 
 type PendingTimer = { readonly timer: Timer; readonly dueMs: number };

@@ -21,7 +21,7 @@ import { commandsOf, answersOf } from '../../paxos/command.js';
 import { formatLogBallot, type MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';
-import { plainIgnoredReason } from '../../views/recorded-words.js';
+import { plainIgnoredReason } from '../../views/words/recorded-words.js';
 
 /** The first violation. */
 export type QuickFinding = { readonly text: string; readonly slot: Slot | null; readonly record: StepRecord | null };

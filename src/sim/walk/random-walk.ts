@@ -7,8 +7,8 @@ import type { Timer } from '../../paxos/effect.js';
 import type { MessageType } from '../../paxos/message.js';
 import type { Random } from '../../faults/random.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { formatList } from '../../views/words.js';
-import { pick } from '../faults.js';
+import { formatList } from '../../views/words/words.js';
+import { pick } from '../schedules/faults.js';
 import { initialStatusOf, MessageCombinations, type ProcessStatus, updateStatus } from './message-combinations.js';
 import { QuickChecker } from './quick-checker.js';
 import {

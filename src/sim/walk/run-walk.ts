@@ -8,9 +8,9 @@ import { type LogSettings, replicasOf } from '../../paxos/log-settings.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../broadcast/persisted-configurations.js';
-import { drawQuorums } from '../log/log-schedule.js';
-import { pick } from '../faults.js';
+import { drawNodesToStop as drawGoneOf, PersistedConfigurations } from '../schedules/persisted-configurations.js';
+import { drawQuorums } from '../schedules/log/log-schedule.js';
+import { pick } from '../schedules/faults.js';
 import {
   type BroadcastWalk,
   makeBroadcastStep,

@@ -5,9 +5,9 @@
 import { requestRejected } from '../../schema/session.js';
 import { paceNames } from '../../faults/pace.js';
 import { clockCommandUsage, parseClockCommand } from './time-keys.js';
-import { didYouMean } from '../../views/nearest.js';
-import { faultCommandUsage, parseFaultCommand } from '../faults/fault-requests.js';
-import { nodeNamed, nodesOf, type RunFacts } from '../facts.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import { faultCommandUsage, parseFaultCommand } from './fault-requests.js';
+import { nodeNamed, nodesOf, type RunFacts } from '../state/facts.js';
 import {
   type KeyEffect,
   type ParsedCommand,
@@ -15,7 +15,7 @@ import {
   parsedEffect,
   type SaveRequest,
   type State,
-} from '../state.js';
+} from '../state/state.js';
 import { killNode, pauseNode, restartNode, resumeNode, stopNode } from './node-keys.js';
 import { openList } from './fault-keys.js';
 import { alwaysAllowed, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
@@ -31,12 +31,12 @@ import {
   startAgain,
   switchToTarget,
 } from './run-keys.js';
-import { loadUsage, parseLoad } from '../panes/load-pane.js';
+import { loadUsage, parseLoad } from '../parts/load-pane.js';
 import { noSuchNodeText } from '../../views/faults/fault-grammar.js';
-import { protocolScreenOf } from '../protocols.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
-import { stepNames } from '../tour/tour.js';
-import type { HomeTarget } from '../home/menu.js';
+import { stepNames } from '../state/tour.js';
+import type { HomeTarget } from '../state/menu.js';
 
 // Commands that write a file: the run's recording, a picture of the screen, or the user's actions.
 

@@ -1,13 +1,13 @@
 /** Keys that show why a value was decided or what proves a violation, and keys that step through a lecture. */
 import { type Decree, decreeNumber } from '../../paxos/ballot.js';
-import type { Violation } from '../../checker/verdict.js';
+import type { Violation } from '../../checker/verdict/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
-import { decreeOfViolation, nodeOf, type RunFacts } from '../facts.js';
-import type { Direction } from '../panes/list-window.js';
+import { decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
+import type { Direction } from '../state/list-window.js';
 import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
-import { protocolScreenOf } from '../protocols.js';
-import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state.js';
-import { leaveEvidence, showEvidence, stepGuide } from '../tour/tour.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
+import { leaveEvidence, showEvidence, stepGuide } from '../state/tour.js';
 import type { KeySection, Permission } from './key-row.js';
 
 export const guideKeys: readonly KeySection[] = [

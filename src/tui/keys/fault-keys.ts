@@ -1,5 +1,5 @@
 /** Keys for faults. They work on the screen of a run, in the faults panel, and in the list of held messages. */
-import { nodesOf, type RunFacts } from '../facts.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
 import {
   faultCommandExample,
   faultItems,
@@ -9,9 +9,9 @@ import {
   chosenItemIndex,
   heldMessageKey,
   moveChosenItem,
-} from '../faults/fault-panel.js';
-import { healNetwork, mayUndoChange, removeFault, undoLastChange } from '../faults/fault-requests.js';
-import { runPage } from '../pages/page.js';
+} from '../screens/fault-panel.js';
+import { healNetwork, mayUndoChange, removeFault, undoLastChange } from './fault-requests.js';
+import { runPage } from '../screens/page.js';
 import {
   type KeyEffect,
   type ListPage,
@@ -21,7 +21,7 @@ import {
   type Transition,
   transitionTo,
   withFooterNotice,
-} from '../state.js';
+} from '../state/state.js';
 import { faultCommandText } from '../../views/faults/parse-fault.js';
 import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
 

@@ -1,7 +1,7 @@
 /** Key bindings for the input line and for yes/no prompts, and what Enter does with the typed text. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { filterExample } from '../diagram/diagram-pane.js';
-import { nodeLabelIn, nodeNamed, nodeOf, nodesOf, type RunFacts } from '../facts.js';
+import { filterExample } from '../panes/diagram-pane.js';
+import { nodeLabelIn, nodeNamed, nodeOf, nodesOf, type RunFacts } from '../state/facts.js';
 import { widthOf } from '../terminal/width.js';
 import {
   commandUsageFor,
@@ -24,21 +24,21 @@ import {
   type Transition,
   transitionTo,
   withFocusedListSettings,
-} from '../state.js';
-import type { Direction } from '../panes/list-window.js';
-import { chosenEntry, withHomeFilter, moveChosenEntry } from '../home/menu.js';
+} from '../state/state.js';
+import type { Direction } from '../state/list-window.js';
+import { chosenEntry, withHomeFilter, moveChosenEntry } from '../state/menu.js';
 import { type KeySection, mayControl } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
-import { askForScenarioFile, maySavePlay } from '../play/play-keys.js';
-import { parsePlayInput, playCommandCompletions } from '../play/play-input.js';
-import { protocolScreenOf } from '../protocols.js';
+import { askForScenarioFile, maySavePlay } from './play-keys.js';
+import { parsePlayInput, playCommandCompletions } from './play-input.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
 import { formatRatio, parseRatio } from '../../views/faults/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
-import { parseFaultCommand, setLossRatio } from '../faults/fault-requests.js';
+import { parseFaultCommand, setLossRatio } from './fault-requests.js';
 import { paceNames } from '../../faults/pace.js';
 import { crashPointByWord, crashPointWords } from '../../views/faults/node-fault-kinds.js';
 import { faultUsageNote } from '../../views/faults/parse-fault.js';
-import { messageNamesForCrash } from '../../views/request-problems.js';
+import { messageNamesForCrash } from '../../views/faults/request-problems.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
 import { stripVTControlCharacters } from 'node:util';
 

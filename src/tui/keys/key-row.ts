@@ -1,5 +1,5 @@
 /** Rows of the table of keys. The key handler, the footer, the help, the manual and their tests all use these rows. */
-import type { RunFacts } from '../facts.js';
+import type { RunFacts } from '../state/facts.js';
 import {
   type InputPurpose,
   type KeyEffect,
@@ -7,7 +7,7 @@ import {
   type ScreenCommand,
   type State,
   transitionTo,
-} from '../state.js';
+} from '../state/state.js';
 
 /**
  * The place where a key works.

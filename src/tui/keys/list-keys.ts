@@ -1,15 +1,15 @@
 /** Keys for moving, searching and filtering in panes, pages and lists. */
 import { decreeNumber } from '../../paxos/ballot.js';
-import { tableOrder } from '../../views/node-cells.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
-import { nodeOf, type RunFacts } from '../facts.js';
-import { faultItems, heldMessageKey, moveChosenItem } from '../faults/fault-panel.js';
-import { moveChosenEntry } from '../home/menu.js';
-import { currentPage } from '../pages/page.js';
-import { wrappedPageRows } from '../pages/page-view.js';
-import { type Direction, indexAfterMove, type MoveUnit } from '../panes/list-window.js';
+import { nodeOf, type RunFacts } from '../state/facts.js';
+import { faultItems, heldMessageKey, moveChosenItem } from '../screens/fault-panel.js';
+import { moveChosenEntry } from '../state/menu.js';
+import { currentPage } from '../screens/page.js';
+import { wrappedPageRows } from '../parts/page-view.js';
+import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
 import { isSlotPaneFocused, slotAtCursor } from '../panes/slot-pane.js';
-import { protocolScreenOf } from '../protocols.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
 import {
   focusedList,
   focusedListSettings,
@@ -25,8 +25,8 @@ import {
   withEventLogSettings,
   withFocusedListSettings,
   withoutDiagram,
-} from '../state.js';
-import { stepGuide } from '../tour/tour.js';
+} from '../state/state.js';
+import { stepGuide } from '../state/tour.js';
 import { ask, type KeySection, perform, type Permission } from './key-row.js';
 import { goToEvent } from './time-keys.js';
 

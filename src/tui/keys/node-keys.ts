@@ -1,8 +1,8 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
-import { isAlive, type NodeView } from '../../views/node-view.js';
-import { couldStartSecondBroadcast } from '../../views/outcome.js';
-import { nodeLabelIn, nodeOf, type RunFacts } from '../facts.js';
-import { protocolScreenOf } from '../protocols.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { couldStartSecondBroadcast } from '../../views/cluster/outcome.js';
+import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
 import {
   askQuestion,
   type KeyEffect,
@@ -11,7 +11,7 @@ import {
   type Transition,
   transitionTo,
   type UndoableChange,
-} from '../state.js';
+} from '../state/state.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
 
 // Requests about the selected node. The footer shows `doneText` after the request is accepted.

@@ -1,6 +1,6 @@
 /** Keys of the home screen, and keys that mean the same on every screen. */
-import type { RunFacts } from '../facts.js';
-import { chooseNextSection, chosenEntry, withoutHomeFilter } from '../home/menu.js';
+import type { RunFacts } from '../state/facts.js';
+import { chooseNextSection, chosenEntry, withoutHomeFilter } from '../state/menu.js';
 import {
   focusedList,
   followAllPanes,
@@ -11,8 +11,8 @@ import {
   withFooterNotice,
   withListSettings,
   withoutDiagram,
-} from '../state.js';
-import { showEvidence } from '../tour/tour.js';
+} from '../state/state.js';
+import { showEvidence } from '../state/tour.js';
 import { ask, type KeySection, perform, type Permission } from './key-row.js';
 import { interruptDashboard, quitDashboard } from './run-keys.js';
 import { goToEvent } from './time-keys.js';

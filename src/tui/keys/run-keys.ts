@@ -1,13 +1,13 @@
 /** Keys for the whole run: proposals, load, pace, and leaving the run. */
 import { type PaceName, paceNames } from '../../faults/pace.js';
 import { signalExitCodes } from '../../schema/signal-codes.js';
-import { isAlive, type NodeView } from '../../views/node-view.js';
-import { nodesOf, ownedProcessCount, type RunFacts } from '../facts.js';
-import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../home/menu.js';
-import { runPage } from '../pages/page.js';
-import type { Direction } from '../panes/list-window.js';
-import { toggleLoad } from '../panes/load-pane.js';
-import { protocolScreenOf } from '../protocols.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
+import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
+import { runPage } from '../screens/page.js';
+import type { Direction } from '../state/list-window.js';
+import { toggleLoad } from '../parts/load-pane.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
 import { killNode } from './node-keys.js';
 import {
   askQuestion,
@@ -17,8 +17,8 @@ import {
   type Transition,
   transitionTo,
   withFooterNotice,
-} from '../state.js';
-import { continuesGame, nextStepTarget, withTourStep } from '../tour/tour.js';
+} from '../state/state.js';
+import { continuesGame, nextStepTarget, withTourStep } from '../state/tour.js';
 import { ask, type KeySection, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
 
 const mayPropose: Permission = (state, facts) => {

@@ -1,9 +1,9 @@
 /** Keys and commands that go to another event, or control the clock of a simulation. */
 import { requestRejected } from '../../schema/session.js';
 import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
-import { findMoment, momentExamplesOf } from '../../views/moments.js';
-import type { RunFacts } from '../facts.js';
-import type { Direction } from '../panes/list-window.js';
+import { findMoment, momentExamplesOf } from '../../views/diagram/moments.js';
+import type { RunFacts } from '../state/facts.js';
+import type { Direction } from '../state/list-window.js';
 import {
   followAllPanes,
   isDiagramFocused,
@@ -14,7 +14,7 @@ import {
   type State,
   type Transition,
   transitionTo,
-} from '../state.js';
+} from '../state/state.js';
 import type { KeySection, Permission } from './key-row.js';
 
 /** Checks whether the run has past events. */

@@ -3,21 +3,21 @@
  * them is shown. The panes are painted without React.
  */
 import type { EventLog, EventLogLine } from '../../views/sentences/event-log.js';
-import type { MessagesView, MessageView } from '../../views/messages.js';
+import type { MessagesView, MessageView } from '../../views/trace/messages.js';
 import type { RowSources } from '../../views/diagram/rows.js';
-import { diagramPageRows, paintDiagram } from '../diagram/diagram-pane.js';
-import { DiagramView } from '../diagram/diagram-view.js';
-import type { RunFacts } from '../facts.js';
+import { diagramPageRows, paintDiagram } from './diagram-pane.js';
+import { DiagramView } from './diagram-view.js';
+import type { RunFacts } from '../state/facts.js';
 import { type Glyphs, dim } from '../terminal/look.js';
-import type { Layout } from '../frame/layout.js';
+import type { Layout } from './layout.js';
 import { eventLogFilterKey, eventLogMatcher, paintEventLog } from './event-log-pane.js';
-import type { HighlightedEvent } from './list-pane.js';
+import type { HighlightedEvent } from '../parts/list-pane.js';
 import { messageMatcher, messageFilterKey, paintMessages } from './message-pane.js';
 import { areSlotsShown, columnTitleRows, type ListedSlot, paintSlots, updateSlots } from './slot-pane.js';
-import type { LivePane, State } from '../state.js';
-import type { OlderItems } from '../time/whole-run.js';
-import { ListWindow } from './list-window.js';
-import { Row } from '../frame/rows.js';
+import type { LivePane, State } from '../state/state.js';
+import type { OlderItems } from '../state/whole-run.js';
+import { ListWindow } from '../state/list-window.js';
+import { Row } from '../parts/rows.js';
 
 /** The data behind the panes, and the scroll position of each pane. */
 export type LivePanes = {

@@ -1,16 +1,16 @@
 /** Paints the message pane: each message and its delivery state. Like the event log, it is painted outside React. */
-import { formatBallotIn } from '../../views/node-cells.js';
+import { formatBallotIn } from '../../views/cluster/node-cells.js';
 import type { BallotFormatter } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
 import { isBroadcastMessage, isLogMessage, type Message } from '../../paxos/message.js';
-import { slotMessageParts, messageName, isRoutineMessage } from '../../views/message-words.js';
-import { hostedMessageParts } from '../../views/hosted-words.js';
-import { slotWords } from '../../views/log-words.js';
+import { slotMessageParts, messageName, isRoutineMessage } from '../../views/words/message-words.js';
+import { hostedMessageParts } from '../../views/words/hosted-words.js';
+import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
-import type { MessageView } from '../../views/messages.js';
-import { formatProposal, formatSeconds, formatThousands } from '../../views/words.js';
-import { type RunFacts, nodeLabelIn } from '../facts.js';
+import type { MessageView } from '../../views/trace/messages.js';
+import { formatProposal, formatSeconds, formatThousands } from '../../views/words/words.js';
+import { type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { type Glyphs, dim, inverse, messagePaint, nodePaint, warn } from '../terminal/look.js';
 import {
   emptyListReason,
@@ -21,10 +21,10 @@ import {
   type ListView,
   type WindowPaneOptions,
   noMessagesText,
-} from './list-pane.js';
-import { paragraphRows } from '../frame/rows.js';
-import { protocolScreenOf } from '../protocols.js';
-import type { State } from '../state.js';
+} from '../parts/list-pane.js';
+import { paragraphRows } from '../parts/rows.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import type { State } from '../state/state.js';
 import { alignLeft, alignRight, stylePattern, widthOf, wrapText } from '../terminal/width.js';
 
 const typeColumnWidth = 12;

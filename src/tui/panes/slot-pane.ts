@@ -1,8 +1,8 @@
 /** The slot view: the slots of a replicated log, one in each row. This view replaces the event log. */
-import { formatBallotIn } from '../../views/node-cells.js';
-import { currentProposal, type SlotProposal, type SlotView } from '../../views/slots.js';
-import type { NodeView } from '../../views/node-view.js';
-import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../facts.js';
+import { formatBallotIn } from '../../views/cluster/node-cells.js';
+import { currentProposal, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../state/facts.js';
 import { type Glyphs, accent, bold, dim, good, inverse, type Paint, warn } from '../terminal/look.js';
 import {
   emptyListReason,
@@ -11,15 +11,15 @@ import {
   listTitleParts,
   type ListView,
   type PaneOptions,
-} from './list-pane.js';
-import { protocolScreenOf } from '../protocols.js';
-import type { ListWindow } from './list-window.js';
-import type { State } from '../state.js';
+} from '../parts/list-pane.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import type { ListWindow } from '../state/list-window.js';
+import type { State } from '../state/state.js';
 import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { noOp } from '../../paxos/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import { formatBatch, formatDigest, shortOperation } from '../../views/log-words.js';
+import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
 
 /** Widths of the columns. The command takes the remaining width. */
 type SlotColumnWidths = {

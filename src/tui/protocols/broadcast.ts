@@ -2,7 +2,7 @@
  * The screen of an atomic broadcast: its node table and pages, its part of the header, the prompt for values, and the
  * checks of the learners' output.
  */
-import { broadcastOutcome, tolerableAcceptorFailures } from '../../views/outcome.js';
+import { broadcastOutcome, tolerableAcceptorFailures } from '../../views/cluster/outcome.js';
 import {
   formatBallotIn,
   logViewOf,
@@ -10,14 +10,14 @@ import {
   nodeTables,
   broadcastCells,
   learnerLag,
-} from '../../views/node-cells.js';
+} from '../../views/cluster/node-cells.js';
 import { bytesOfText, textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { operationLengthMax } from '../../paxos/command.js';
 import { requestRejected } from '../../schema/session.js';
-import { formatCount, formatThousands } from '../../views/words.js';
-import { type NodeView, currentConfiguration, type ReplicaView } from '../../views/node-view.js';
-import { nodeLabelIn, type RunFacts } from '../facts.js';
-import { type State, type ParsedCommand, parsedCommands, pageRow, type PageRow } from '../state.js';
+import { formatCount, formatThousands } from '../../views/words/words.js';
+import { type NodeView, currentConfiguration, type ReplicaView } from '../../views/trace/node-view.js';
+import { nodeLabelIn, type RunFacts } from '../state/facts.js';
+import { type State, type ParsedCommand, parsedCommands, pageRow, type PageRow } from '../state/state.js';
 import { outcomeSegment, looks, type Glyphs, accent, bad, dim, good } from '../terminal/look.js';
 import {
   columnsByScreen,
@@ -29,7 +29,7 @@ import {
   pidColumn,
   numberColumn,
   faultsColumn,
-} from '../table/column.js';
+} from '../parts/column.js';
 import {
   lostVoteWarning,
   type NodePageRows,
@@ -40,10 +40,10 @@ import {
 } from './protocol-screen.js';
 import { logScreen } from './log.js';
 import { partitionAround, peerLabelOf } from './decrees.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
-import { type LearnerOutputCheck, learnerOutputChecks } from '../../views/course-checks.js';
-import { titleRow } from '../panes/list-pane.js';
-import { rateText } from '../panes/load-pane.js';
+import type { FaultExample } from '../state/faults-in-force.js';
+import { type LearnerOutputCheck, learnerOutputChecks } from '../../views/cluster/course-checks.js';
+import { titleRow } from '../parts/list-pane.js';
+import { rateText } from '../parts/load-pane.js';
 import { alignLeft } from '../terminal/width.js';
 
 const clientOrLearnerColumn: typeof numberColumn = (...column) => ({

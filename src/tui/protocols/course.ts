@@ -2,18 +2,18 @@
  * The screen for programs that students write as coursework. It shows the values that the programs received, and the
  * values that their learners printed.
  */
-import { outcomesByProtocol } from '../../views/outcome.js';
-import { nodeTables, courseProgramCells, valueCountText } from '../../views/node-cells.js';
+import { outcomesByProtocol } from '../../views/cluster/outcome.js';
+import { nodeTables, courseProgramCells, valueCountText } from '../../views/cluster/node-cells.js';
 import { multicastGroupOf } from '../../paxos/configuration.js';
-import type { NodeView } from '../../views/node-view.js';
-import type { RunFacts } from '../facts.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import type { RunFacts } from '../state/facts.js';
 import type { NodePageRows, ProtocolScreen } from './protocol-screen.js';
 import { courseCheckRows, courseCheckRowsWanted, parseSubmittedValue } from './broadcast.js';
 import { outcomeSegment } from '../terminal/look.js';
-import { pageRow } from '../state.js';
+import { pageRow } from '../state/state.js';
 import { hostedColumns, noHostedDecisionsReason } from './hosted.js';
 import { logScreen } from './log.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
+import type { FaultExample } from '../state/faults-in-force.js';
 
 const columns = hostedColumns(courseProgramCells);
 

@@ -2,13 +2,13 @@
  * The screen of a cluster that decides single decrees: its node table and pages, its part of the header, and the input
  * of proposals.
  */
-import { decreeOutcome } from '../../views/outcome.js';
-import { formatBallotIn, formatProposalIn, nodeTables, decreeCells } from '../../views/node-cells.js';
+import { decreeOutcome } from '../../views/cluster/outcome.js';
+import { formatBallotIn, formatProposalIn, nodeTables, decreeCells } from '../../views/cluster/node-cells.js';
 import { requestRejected } from '../../schema/session.js';
-import { isAlive, type NodeView } from '../../views/node-view.js';
-import { currentWaits } from '../../views/waits.js';
-import { type RunFacts, nodesOf } from '../facts.js';
-import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { currentWaits } from '../../views/cluster/waits.js';
+import { type RunFacts, nodesOf } from '../state/facts.js';
+import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state/state.js';
 import { outcomeSegment, looks } from '../terminal/look.js';
 import {
   worstFaultText,
@@ -22,10 +22,10 @@ import {
   numberColumn,
   lostMessagesLook,
   faultsColumn,
-} from '../table/column.js';
+} from '../parts/column.js';
 import { lostVoteWarning, type NodePageRows, type ProtocolScreen, proposeValue } from './protocol-screen.js';
 import { logScreen } from './log.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
+import type { FaultExample } from '../state/faults-in-force.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 const columns = columnsByScreen(

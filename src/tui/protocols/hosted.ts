@@ -1,22 +1,22 @@
 /** The screen of hosted programs and their clients. */
-import { outcomesByProtocol } from '../../views/outcome.js';
-import { nodeTables, hostedProgramCells } from '../../views/node-cells.js';
-import { requestSyntax, parseRequest } from '../../views/hosted-words.js';
+import { outcomesByProtocol } from '../../views/cluster/outcome.js';
+import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
+import { requestSyntax, parseRequest } from '../../views/words/hosted-words.js';
 import { requestRejected } from '../../schema/session.js';
 import type { HostedSettings } from '../../paxos/hosted.js';
-import type { NodeView } from '../../views/node-view.js';
-import { formatThousands } from '../../views/words.js';
-import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state.js';
-import { throughputSummary, throughputRows } from '../panes/load-pane.js';
-import { titleRow } from '../panes/list-pane.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { formatThousands } from '../../views/words/words.js';
+import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state/state.js';
+import { throughputSummary, throughputRows } from '../parts/load-pane.js';
+import { titleRow } from '../parts/list-pane.js';
 import {
   type NodePageRows,
   type ProtocolScreen,
   selectedClientText,
   selectedRunningClient,
 } from './protocol-screen.js';
-import type { Segment } from '../frame/rows.js';
-import type { RunFacts } from '../facts.js';
+import type { Segment } from '../parts/rows.js';
+import type { RunFacts } from '../state/facts.js';
 import {
   columnsByScreen,
   nameColumn,
@@ -27,10 +27,10 @@ import {
   lostMessagesLook,
   faultsColumn,
   textColumn,
-} from '../table/column.js';
+} from '../parts/column.js';
 import { dim, outcomeSegment, type Glyphs, looks, warn } from '../terminal/look.js';
 import { logScreen } from './log.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
+import type { FaultExample } from '../state/faults-in-force.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
 export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgramCells) =>

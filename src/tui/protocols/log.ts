@@ -1,5 +1,5 @@
 /** The screen of a replicated log: its node table and pages, its part of the header, and the prompt for operations. */
-import { slotOutcome, membershipOutcome } from '../../views/outcome.js';
+import { slotOutcome, membershipOutcome } from '../../views/cluster/outcome.js';
 import {
   formatBallotIn,
   logViewOf,
@@ -7,8 +7,8 @@ import {
   replicaCells,
   clientProgressCell,
   logRoleText,
-} from '../../views/node-cells.js';
-import { formatDigest, workloadWords } from '../../views/log-words.js';
+} from '../../views/cluster/node-cells.js';
+import { formatDigest, workloadWords } from '../../views/words/log-words.js';
 import {
   type NodeView,
   membershipStatusOf,
@@ -16,11 +16,11 @@ import {
   type ReplicaView,
   type LogClusterView,
   currentConfiguration,
-} from '../../views/node-view.js';
-import { plainMembershipProblem, plainResult } from '../../views/recorded-words.js';
-import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../views/waits.js';
-import { formatCount, formatThousands } from '../../views/words.js';
-import { type RunFacts, nodeLabelIn } from '../facts.js';
+} from '../../views/trace/node-view.js';
+import { plainMembershipProblem, plainResult } from '../../views/words/recorded-words.js';
+import { type CurrentWait, currentWaits, formatWaitTime, preVoteWords } from '../../views/cluster/waits.js';
+import { formatCount, formatThousands } from '../../views/words/words.js';
+import { type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { outcomeSegment, looks } from '../terminal/look.js';
 import {
   textColumn,
@@ -35,7 +35,7 @@ import {
   numberColumn,
   faultsColumn,
   worstFaultText,
-} from '../table/column.js';
+} from '../parts/column.js';
 import {
   lostVoteWarning,
   type NodePageRows,
@@ -44,20 +44,20 @@ import {
   selectedRunningClient,
   selectedClientText,
 } from './protocol-screen.js';
-import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../state.js';
-import type { Segment } from '../frame/rows.js';
-import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../panes/load-pane.js';
+import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../state/state.js';
+import type { Segment } from '../parts/rows.js';
+import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../parts/load-pane.js';
 import type { AppName } from '../../paxos/app.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { operationLengthMax, commandsOf } from '../../paxos/command.js';
 import { replicasOf } from '../../paxos/log-settings.js';
 import { startApp } from '../../paxos/log/state-machine.js';
-import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../../paxos/log/membership.js';
+import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../../paxos/log/membership/membership.js';
 import { requestRejected } from '../../schema/session.js';
-import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '../../views/app-usage.js';
-import { didYouMean } from '../../views/nearest.js';
-import { currentProposal } from '../../views/slots.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
+import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '../../views/words/app-usage.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import { currentProposal } from '../../views/trace/slots.js';
+import type { FaultExample } from '../state/faults-in-force.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(stateText);

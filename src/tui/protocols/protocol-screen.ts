@@ -2,12 +2,12 @@
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import type { DecisionUnit } from '../../paxos/configuration.js';
-import type { NodeView } from '../../views/node-view.js';
-import { nodeLabelIn, nodeOf, type RunFacts } from '../facts.js';
-import type { FaultExample } from '../faults/faults-in-force.js';
-import type { Segment } from '../frame/rows.js';
-import type { PageRow, ParsedCommand, ScreenCommand, State } from '../state.js';
-import type { Column } from '../table/column.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
+import type { FaultExample } from '../state/faults-in-force.js';
+import type { Segment } from '../parts/rows.js';
+import type { PageRow, ParsedCommand, ScreenCommand, State } from '../state/state.js';
+import type { Column } from '../parts/column.js';
 import type { Glyphs } from '../terminal/look.js';
 
 export type ProtocolScreen = {

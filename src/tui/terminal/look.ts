@@ -3,14 +3,14 @@
  * {...looks.warn}>paused</Text>`, and as a function for rows that are painted without Ink. The colours are readable on
  * white and on black. No information is shown by colour alone.
  */
-import type { Outcome } from '../../views/outcome.js';
+import type { Outcome } from '../../views/cluster/outcome.js';
 import chalk from 'chalk';
 import type { BackgroundColorName, ChalkInstance, ForegroundColorName } from 'chalk';
 import type { TextProps } from 'ink';
 import type { NodeId } from '../../paxos/ballot.js';
-import { nodeColour } from '../../views/node-colours.js';
+import { nodeColour } from '../../views/cluster/node-colours.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
-import type { MessageState } from '../../views/messages.js';
+import type { MessageState } from '../../views/trace/messages.js';
 
 export type Look = Pick<TextProps, 'color' | 'backgroundColor' | 'bold' | 'dimColor' | 'inverse'>;
 

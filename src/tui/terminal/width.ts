@@ -1,6 +1,6 @@
 /** Cuts, pads and wraps text by its display width, so that no row is wider than the screen. */
 import stringWidth from 'string-width';
-import { printable } from '../../views/printable.js';
+import { printable } from '../../views/words/printable.js';
 
 const asciiPattern = /^[\x20-\x7e]*$/;
 

@@ -1,7 +1,7 @@
 /** Arranges the columns of a diagram. Each node has its own column, but many nodes of one role may share a column. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, type ClusterLayout, labelOf, type Role, rolesOf } from '../../paxos/configuration.js';
-import type { MessageView } from '../messages.js';
+import type { MessageView } from '../trace/messages.js';
 import type { DiagramRow } from './rows.js';
 
 type DiagramColumn = { readonly nodes: readonly NodeId[]; readonly label: string };

@@ -13,13 +13,13 @@ import {
 } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { shortHostedMessageWords } from '../hosted-words.js';
-import { formatBatch, shortOperation, slotWords } from '../log-words.js';
-import { messageWords, isRoutineMessage } from '../message-words.js';
-import type { MessageState, MessageView } from '../messages.js';
-import { formatFirstValues, formatList, formatQuantity } from '../words.js';
+import { shortHostedMessageWords } from '../words/hosted-words.js';
+import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
+import { messageWords, isRoutineMessage } from '../words/message-words.js';
+import type { MessageState, MessageView } from '../trace/messages.js';
+import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
-import type { ChosenValue, ClusterChange } from './turning-points.js';
+import type { ChosenValue, ClusterChange } from '../trace/turning-points.js';
 
 /** The names of nodes, ballots and values in a run, and the words that differ by protocol. */
 export type DiagramNames = ProtocolWords & {

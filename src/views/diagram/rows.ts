@@ -6,9 +6,9 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { EventLog, EventLogLine } from '../sentences/event-log.js';
 import { type SentenceLevel, sentenceLevels } from '../sentences/sentence.js';
-import type { MessagesView, MessageView } from '../messages.js';
-import { isRoutineMessage } from '../message-words.js';
-import type { ClusterChange, PresenceByNode, TurningPoint, TurningPoints } from './turning-points.js';
+import type { MessagesView, MessageView } from '../trace/messages.js';
+import { isRoutineMessage } from '../words/message-words.js';
+import type { ClusterChange, PresenceByNode, TurningPoint, TurningPoints } from '../trace/turning-points.js';
 import { update } from '../../paxos/update.js';
 
 export type DiagramRow = {

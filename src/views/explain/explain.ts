@@ -14,7 +14,7 @@ import {
   explainPromise,
   explainRejected,
 } from './promises-and-votes.js';
-import { findSentMessage } from '../step.js';
+import { findSentMessage } from '../trace/step.js';
 import { explainWrongStep } from './wrong-steps.js';
 import {
   explainDecision,
@@ -28,8 +28,8 @@ import {
   type ManuallyMovedMessage,
 } from './other-events.js';
 import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
-import { ignoredReasonWords } from '../message-words.js';
-import { quorumWords } from '../words.js';
+import { ignoredReasonWords } from '../words/message-words.js';
+import { quorumWords } from '../words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf, protocolOf } from '../../paxos/configuration.js';
 import type { EventLogLine } from '../sentences/event-log.js';

@@ -2,7 +2,7 @@
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import type { VotingStatus } from './voting-status.js';
-import { formatList } from '../words.js';
+import { formatList } from '../words/words.js';
 
 /** Functions that format nodes and ballots for the reader. */
 export type Naming = { readonly label: (node: NodeId) => string; readonly ballotText: BallotFormatter };

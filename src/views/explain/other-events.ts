@@ -11,11 +11,11 @@ import {
   nodeNames,
   type Naming,
 } from './explanation-words.js';
-import { applyPersist, createNodeView } from '../node-steps.js';
-import type { NodeView } from '../node-view.js';
+import { applyPersist, createNodeView } from '../cluster/node-steps.js';
+import type { NodeView } from '../trace/node-view.js';
 import type { VotingStatus } from './voting-status.js';
-import { formatQuantity, formatList } from '../words.js';
-import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../step.js';
+import { formatQuantity, formatList } from '../words/words.js';
+import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../trace/step.js';
 
 export function explainSubmit(step: StepToExplain, value: string, proposer: NodeId | null): string[] {
   const { record, statusBefore } = step;

@@ -13,8 +13,8 @@ import {
   valueWithSubmitter,
 } from './explanation-words.js';
 import { type BallotProgress, highestProposalInPromises } from './voting-status.js';
-import { formatList } from '../words.js';
-import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../step.js';
+import { formatList } from '../words/words.js';
+import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../trace/step.js';
 
 type PromiseMessage = Extract<SingleDecreeMessage, { type: 'promise' }>;
 

@@ -17,9 +17,9 @@ import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import { quorumsIntersect } from '../../paxos/quorum.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { createClusterView } from '../cluster-view.js';
+import { createClusterView } from '../cluster/cluster-view.js';
 import { breaksPaxos } from '../faults/node-fault-kinds.js';
-import type { ClusterView } from '../node-view.js';
+import type { ClusterView } from '../trace/node-view.js';
 
 export type ProposalInPromise = { readonly reporter: NodeId; readonly proposal: Proposal };
 

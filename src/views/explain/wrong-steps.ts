@@ -7,8 +7,8 @@ import type { Effect, Input } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { chosenValuesText, type StepToExplain, nodeNames, quorumProgressText } from './explanation-words.js';
 import { highestProposalInPromises, type ProposalInPromise } from './voting-status.js';
-import { findSentMessage, hasEffect, persistsRecord } from '../step.js';
-import { formatQuantity } from '../words.js';
+import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
+import { formatQuantity } from '../words/words.js';
 
 /**
  * Explains a step that breaks a rule. Call this before the other explanations, since those assume that nodes follow the

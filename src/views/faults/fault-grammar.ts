@@ -7,9 +7,9 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
 import { messageTypes, type PaxosMessageType } from '../../paxos/message.js';
 import { requestRejected } from '../../schema/session.js';
-import { ruleTypeName } from '../message-words.js';
-import { didYouMean } from '../nearest.js';
-import type { NodeView } from '../node-view.js';
+import { ruleTypeName } from '../words/message-words.js';
+import { didYouMean } from '../words/nearest.js';
+import type { NodeView } from '../trace/node-view.js';
 import { allLinks, type AffectedLinks } from './fault.js';
 
 /** The nodes that a command may name, in the order of their ids. */

@@ -18,10 +18,9 @@ import {
 import type { Preset } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
 import type { ProcessEvent } from '../../schema/trace.js';
-import { messageName, ruleTypeName } from '../message-words.js';
-import { didYouMean } from '../nearest.js';
-import { problemOfCrash, type ProcessPhase, problemOfProcess } from '../request-problems.js';
-import type { Sentence } from '../sentences/sentence.js';
+import { messageName, ruleTypeName } from '../words/message-words.js';
+import { didYouMean } from '../words/nearest.js';
+import { problemOfCrash, type ProcessPhase, problemOfProcess } from './request-problems.js';
 import { isEqual } from './fault.js';
 import {
   messageTypeNamed,
@@ -32,7 +31,7 @@ import {
   type ParseResult,
   unknownTypeText,
 } from './fault-grammar.js';
-import { formatOrdinal } from '../words.js';
+import { formatOrdinal } from '../words/words.js';
 
 /**
  * Parses the words after the verb. Only the parser for `crash` uses `example`: its error message suggests valid
@@ -282,11 +281,6 @@ const scenarioText = <Name extends NodeFaultName>(fault: NodeFault<Name>): strin
   nodeFaultKinds[fault.type].scenarioText(fault);
 
 export const nodeFaultScenarioText = (event: NodeFaultEvent): string => scenarioText(faultOfEvent(event));
-
-export function nodeFaultEventSentence(event: NodeFaultEvent): Sentence {
-  const fault = faultOfEvent(event);
-  return { level: doesFaultBreakPaxos(fault) ? 'warning' : 'info', text: nodeFaultText(fault) };
-}
 
 export const nodeTableTextOf = (name: NodeFaultName): string => nodeFaultKinds[name].nodeTableText;
 

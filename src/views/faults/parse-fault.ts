@@ -5,8 +5,8 @@
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { messageTypes } from '../../paxos/message.js';
-import { ruleTypeName } from '../message-words.js';
-import { didYouMean } from '../nearest.js';
+import { ruleTypeName } from '../words/message-words.js';
+import { didYouMean } from '../words/nearest.js';
 import { type Fault, type FaultEffect, type LinkFault, isLinkCut, coversAllLinks } from './fault.js';
 import { nodeFaultUsage, nodeFaultParser, nodeFaultCommandText } from './node-fault-kinds.js';
 import {

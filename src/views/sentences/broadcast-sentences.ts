@@ -2,8 +2,8 @@
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { recoveredLogWords, shortOperation } from '../log-words.js';
-import { formatFirstValues, formatNodes, formatQuantity, restartText } from '../words.js';
+import { recoveredLogWords, shortOperation } from '../words/log-words.js';
+import { formatFirstValues, formatNodes, formatQuantity, restartText } from '../words/words.js';
 import {
   decisionSentences,
   infoOnce,

@@ -18,11 +18,11 @@ import {
 } from '../../paxos/effect.js';
 import { isBroadcastMessage, isLogMessage, type Message, type RoleLists } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { findSentMessage, hasEffect, persistsRecord } from '../step.js';
+import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
-import { logEffectWords, logRecordWords } from '../log-words.js';
-import { ignoredReasonWords, messageWords } from '../message-words.js';
-import { formatList, formatNodes, formatProposal, restartText } from '../words.js';
+import { logEffectWords, logRecordWords } from '../words/log-words.js';
+import { ignoredReasonWords, messageWords } from '../words/message-words.js';
+import { formatList, formatNodes, formatProposal, restartText } from '../words/words.js';
 
 type NodeLabel = (node: NodeId) => string;
 

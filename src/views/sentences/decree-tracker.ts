@@ -5,7 +5,7 @@
 import type { Ballot, Decree, NodeId, Proposal } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { forkInto } from '../fork.js';
+import { forkInto } from '../trace/fork.js';
 
 type VoteTally = {
   readonly phase: 1 | 2;

@@ -4,8 +4,8 @@ import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Effect, SendEffect } from '../../paxos/effect.js';
 import { brokenInvariantPrefix } from '../../paxos/hosted.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { hostedMessageWords } from '../hosted-words.js';
-import { formatFirstValues, formatNodes, formatQuantity } from '../words.js';
+import { hostedMessageWords } from '../words/hosted-words.js';
+import { formatFirstValues, formatNodes, formatQuantity } from '../words/words.js';
 import { printedLinesSentence } from './broadcast-sentences.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
 

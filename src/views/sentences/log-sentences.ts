@@ -4,8 +4,8 @@ import { noOp } from '../../paxos/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
-import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, shortOperation } from '../log-words.js';
-import { messageWords, ignoredReasonWords } from '../message-words.js';
+import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, shortOperation } from '../words/log-words.js';
+import { messageWords, ignoredReasonWords } from '../words/message-words.js';
 import {
   memberChangeBlockedText,
   memberChangeIncompleteText,
@@ -13,7 +13,7 @@ import {
   formatNodes,
   formatQuantity,
   quorumSizesText,
-} from '../words.js';
+} from '../words/words.js';
 import type { LogTracker } from './log-tracker.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 

@@ -5,9 +5,9 @@
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { ClientSessions } from '../slots.js';
+import { ClientSessions } from '../trace/slots.js';
 import { keepNewest } from '../../paxos/update.js';
-import { forkInto } from '../fork.js';
+import { forkInto } from '../trace/fork.js';
 
 /** The votes that a leader has counted for its ballot. */
 type LeaderVotes = {

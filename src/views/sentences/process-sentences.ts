@@ -4,16 +4,19 @@ import { delayTexts, formatRatio } from '../faults/fault-grammar.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
-import { isNodeFaultEvent } from '../../schema/node-faults.js';
+import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../schema/trace.js';
-import { ruleTypeName } from '../message-words.js';
-import { nodeFaultEventSentence } from '../faults/node-fault-kinds.js';
+import { ruleTypeName } from '../words/message-words.js';
+import { breaksPaxos, nodeFaultText } from '../faults/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
-import { formatList, formatNodes, formatOrdinal, formatQuantity, restartText } from '../words.js';
-import type { ProcessState } from '../node-view.js';
+import { formatList, formatNodes, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
+import type { ProcessState } from '../trace/node-view.js';
 
 export function processSentence({ event, subjectIncarnation }: ProcessRecord): Sentence {
-  if (isNodeFaultEvent(event)) return nodeFaultEventSentence(event);
+  if (isNodeFaultEvent(event)) {
+    const text = nodeFaultText(faultOfEvent(event));
+    return breaksPaxos(event) ? warning(text) : info(text);
+  }
   switch (event.type) {
     case 'spawned':
       return debug(`runs as process ${event.pid} (the node's ${formatOrdinal(subjectIncarnation)} start)`);

@@ -5,10 +5,10 @@
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { isChatPoll } from '../app-usage.js';
-import { formatSlots, recoveredLogWords, shortOperation, workloadWords } from '../log-words.js';
-import { plainResult } from '../recorded-words.js';
-import { formatNodes, restartText } from '../words.js';
+import { isChatPoll } from '../words/app-usage.js';
+import { formatSlots, recoveredLogWords, shortOperation, workloadWords } from '../words/log-words.js';
+import { plainResult } from '../words/recorded-words.js';
+import { formatNodes, restartText } from '../words/words.js';
 import {
   appliedSlotsSentence,
   blockedSentence,
@@ -22,7 +22,7 @@ import {
   snapshotSentence,
 } from './log-sentences.js';
 import type { LogTracker } from './log-tracker.js';
-import { findSentMessage, hasEffect, receiversOf } from '../step.js';
+import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 
 /** Returns the sentences about a step. `logTracker` must have processed the step already. */

@@ -4,7 +4,7 @@ import { BlockedReason } from '../../../src/checker/blocked/blocked-reason.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../../src/paxos/groups.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { createWorld, loopbackPace } from '../../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';
 import { presetNamed } from '../../sim/judged.js';
 
 const [a1, a2, a3] = [1, 2, 3].map((id) => nodeInGroup('acceptors', id)) as [NodeId, NodeId, NodeId];

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { noFault } from '../../../src/faults/settings.js';
-import type { Verdict } from '../../../src/checker/verdict.js';
+import type { Verdict } from '../../../src/checker/verdict/verdict.js';
 import { LogScript, c3, r0, r1, r2 } from '../log/log-script.js';
 
 /** A log of three replicas that has answered one command of c3. */

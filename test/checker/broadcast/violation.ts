@@ -1,5 +1,5 @@
 /** The type of a trace that breaks a rule of an atomic broadcast, and a function that checks it. */
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { b } from '../trace-script.js';
 import { verdictOf } from '../verdict-of.js';

@@ -1,8 +1,8 @@
 /** Compares the checker for transactions with a slow one that tries all orders, on small random histories. */
 import { describe, expect, test } from 'vitest';
-import { Violations } from '../../../src/checker/violations.js';
+import { Violations } from '../../../src/checker/verdict/violations.js';
 import type { HostedOperation } from '../../../src/checker/hosted/operation.js';
-import { checkedProperties } from '../../../src/checker/verdict.js';
+import { checkedProperties } from '../../../src/checker/verdict/verdict.js';
 import { TransactionChecker } from '../../../src/checker/hosted/transactions.js';
 import { type Random, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';

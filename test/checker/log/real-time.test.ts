@@ -3,15 +3,15 @@
  * clients by a common clock.
  */
 import { describe, expect, test } from 'vitest';
-import { type NodeClock, Clocks } from '../../../src/checker/clocks.js';
-import { Violations, evidence } from '../../../src/checker/violations.js';
+import { type NodeClock, Clocks } from '../../../src/checker/verdict/clocks.js';
+import { Violations, evidence } from '../../../src/checker/verdict/violations.js';
 import { RealTimeOrder } from '../../../src/checker/log/real-time.js';
-import { propertyFindings } from '../../../src/cli/recordings/check-report.js';
+import { propertyFindings } from '../../../src/cli/output/check-report.js';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
-import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
-import { createWorld, loopbackPace } from '../../../src/sim/world.js';
+import { smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
+import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';
 import { presetNamed } from '../../sim/judged.js';
 import { presetOf, small } from '../trace-script.js';
 import { verdictOf } from '../verdict-of.js';

@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import { hashNumbers, seededRandom } from '../../../src/faults/random.js';
 import type { Effect, Input } from '../../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../src/paxos/machine-options.js';
@@ -12,8 +12,8 @@ import { createMachine } from '../../../src/paxos/machine.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
-import { runLogSchedule } from '../../../src/sim/log/log-schedule.js';
-import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
+import { runLogSchedule } from '../../../src/sim/schedules/log/log-schedule.js';
+import { smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { interleave, loseTails } from '../interleaving.js';
 import { verdictOf } from '../verdict-of.js';
 import { factsIn } from './log-script.js';

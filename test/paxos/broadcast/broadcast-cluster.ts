@@ -9,8 +9,8 @@ import type { Bugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 import type { ClientPlan, Preset, TimedEvent } from '../../../src/schema/preset.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
-import type { WireFormat } from '../../../src/sim/process.js';
-import { createWorld, loopbackPace, type World } from '../../../src/sim/world.js';
+import type { WireFormat } from '../../../src/sim/world/process.js';
+import { createWorld, loopbackPace, type World } from '../../../src/sim/world/world.js';
 import { createOpinion, type Opinion } from './broadcast-opinion.js';
 import { leftoversOf } from './leftovers.js';
 

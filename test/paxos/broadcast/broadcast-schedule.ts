@@ -7,7 +7,7 @@ import { seededRandom, hashNumbers, type Random } from '../../../src/faults/rand
 import { noFault, type FaultRule } from '../../../src/faults/settings.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { Bugs } from '../../../src/paxos/bugs.js';
-import { isDown } from '../../../src/sim/nodes.js';
+import { isDown } from '../../../src/sim/world/nodes.js';
 import {
   type Cluster,
   acceptor,

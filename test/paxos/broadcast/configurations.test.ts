@@ -5,7 +5,7 @@ import { createAcceptor, recoverAcceptor, considerConfiguration } from '../../..
 import { isMember, type Configuration } from '../../../src/paxos/broadcast/configurations.js';
 import { noBugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
-import { submitInput } from '../../../src/sim/nodes.js';
+import { submitInput } from '../../../src/sim/world/nodes.js';
 import { acceptor, type Cluster, learner, proposer, runFor, runToLearned, startCluster } from './broadcast-cluster.js';
 
 const table = (number: number, seats: readonly (readonly [id: number, disk: string])[]): Configuration => ({

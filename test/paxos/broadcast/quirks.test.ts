@@ -7,7 +7,7 @@ import { type FaultRule, noFault } from '../../../src/faults/settings.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { Message } from '../../../src/paxos/message.js';
 import { type BugName, noBugs } from '../../../src/paxos/bugs.js';
-import { submitInput } from '../../../src/sim/nodes.js';
+import { submitInput } from '../../../src/sim/world/nodes.js';
 import {
   acceptor,
   type Cluster,

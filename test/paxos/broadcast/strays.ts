@@ -2,7 +2,7 @@
 import { hashNumbers, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { Input } from '../../../src/paxos/effect.js';
-import { submitInput } from '../../../src/sim/nodes.js';
+import { submitInput } from '../../../src/sim/world/nodes.js';
 import { type Cluster, learner, proposer, runFor, runToLearned, startCluster } from './broadcast-cluster.js';
 
 type Stray = { readonly to: NodeId; readonly input: Input & { type: 'message' } };

@@ -12,7 +12,7 @@ import {
   handleJoinTimer,
   observeReplicaMessage,
   startBootstrap,
-} from '../../../src/paxos/log/bootstrap.js';
+} from '../../../src/paxos/log/membership/bootstrap.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
 import type { LogSettings } from '../../../src/paxos/log-settings.js';

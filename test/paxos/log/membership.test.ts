@@ -16,7 +16,7 @@ import {
   addDiskIds,
   isMembersOperation,
   withNodeNumbers,
-} from '../../../src/paxos/log/membership.js';
+} from '../../../src/paxos/log/membership/membership.js';
 
 const slot = (number: number): Slot => decreeNumber(number);
 const diskOf = (node: number, formats = 0): string => `${formats}${node}`.padStart(16, '0');

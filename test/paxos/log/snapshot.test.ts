@@ -2,12 +2,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type Slot } from '../../../src/paxos/ballot.js';
-import { compactableBelow, recordDurableSnapshot } from '../../../src/paxos/log/snapshots.js';
+import { compactableBelow, recordDurableSnapshot } from '../../../src/paxos/log/snapshots/snapshots.js';
 import type { DurableSnapshots } from '../../../src/paxos/log/state.js';
 import { digestOfText } from '../../../src/paxos/digest.js';
 import { createExecutor, execute } from '../../../src/paxos/log/state-machine.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
-import { changeMembers, createMembership } from '../../../src/paxos/log/membership.js';
+import { changeMembers, createMembership } from '../../../src/paxos/log/membership/membership.js';
 import {
   readSnapshot,
   type Snapshot,
@@ -21,7 +21,7 @@ import {
   snapshotPartFor,
   snapshotPartLength,
   type StoredSnapshots,
-} from '../../../src/paxos/log/snapshot-transfer.js';
+} from '../../../src/paxos/log/snapshots/snapshot-transfer.js';
 import type { Effect, Timer } from '../../../src/paxos/effect.js';
 
 const slot = (number: number): Slot => decreeNumber(number);

@@ -9,8 +9,8 @@ import {
   handleSnapshotPart,
   handleSnapshotRequest,
   takeSnapshotIfDue,
-} from '../../../src/paxos/log/snapshots.js';
-import { createMembership } from '../../../src/paxos/log/membership.js';
+} from '../../../src/paxos/log/snapshots/snapshots.js';
+import { createMembership } from '../../../src/paxos/log/membership/membership.js';
 import { createReplica, type Replica } from '../../../src/paxos/log/state.js';
 import type { LogSettings } from '../../../src/paxos/log-settings.js';
 import { noBugs } from '../../../src/paxos/bugs.js';

@@ -1,7 +1,7 @@
 /** Golden files for each diagram format, from a small simulated run. `vitest -u` rewrites them. */
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { describe, expect, test } from 'vitest';
-import { textDiagramOf } from '../../../src/cli/recordings/export-text.js';
+import { textDiagramOf } from '../../../src/cli/output/export-text.js';
 import { type Diagram, diagramOf, type DiagramSelection } from '../../../src/recording/diagram/diagram.js';
 import { escapeMermaid, mermaidOf } from '../../../src/recording/diagram/mermaid.js';
 import { shivizOf } from '../../../src/recording/diagram/shiviz.js';

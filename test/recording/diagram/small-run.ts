@@ -4,7 +4,7 @@ import { withLossRatio } from '../../../src/faults/rules.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import type { NodeAction } from '../../../src/schema/preset.js';
 import type { RunStartRecord, TraceRecord } from '../../../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';
 
 export type Run = { readonly run: RunStartRecord; readonly records: readonly TraceRecord[] };
 

@@ -8,7 +8,7 @@ import {
   type SingleDecreeFunctions,
   type SingleDecreeNode,
 } from '../../../src/paxos/single/machine.js';
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { SingleDecreeBounds } from '../../../src/sim/explore/single/bounds.js';
 
 export const small: SingleDecreeBounds = {

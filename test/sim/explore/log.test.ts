@@ -3,7 +3,7 @@
  * broken rule, the search finds the shortest violation.
  */
 import { describe, expect, test } from 'vitest';
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { Input } from '../../../src/paxos/effect.js';
 import { type LogNode, logNodeFunctions, type LogNodeFunctions } from '../../../src/paxos/log/replica.js';
 import { type LogBugName, bugsOf } from '../../../src/paxos/bugs.js';

@@ -7,7 +7,7 @@ import { createMachine } from '../../../src/paxos/machine.js';
 import type { LogBugName } from '../../../src/paxos/bugs.js';
 import { logBugSetupOf } from '../../../src/sim/gallery/bug-setups.js';
 import { logSwarmPreset } from '../gallery/log-swarm-preset.js';
-import { runLogSchedule } from '../../../src/sim/log/log-schedule.js';
+import { runLogSchedule } from '../../../src/sim/schedules/log/log-schedule.js';
 import { createMapping, type Mapping } from './log-mapping.js';
 import { countStates, type Sizes } from './smr.js';
 

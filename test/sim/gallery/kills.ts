@@ -3,13 +3,13 @@
  * agreement is. A bug that breaks only progress shows as a missing decision.
  */
 import { createMachine } from '../../../src/paxos/machine.js';
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import {
   brokenSingleDecreeVersions,
   type BrokenVersion,
   faultProfilesOf,
 } from '../../../src/sim/gallery/broken-versions.js';
-import { runWithRandomFaults, type SeedResult } from '../../../src/sim/run-seed.js';
+import { runWithRandomFaults, type SeedResult } from '../../../src/sim/seeds/run-seed.js';
 import { exhibitPreset } from './exhibit-preset.js';
 import { verdictAlone } from '../judged.js';
 

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { runLogSchedule } from '../../../src/sim/log/log-schedule.js';
-import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
+import { runLogSchedule } from '../../../src/sim/schedules/log/log-schedule.js';
+import { smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { presetNamed } from '../judged.js';
 
 const schedules = process.env.PAXOS_TUI_LONG === undefined ? 10 : 1_000;

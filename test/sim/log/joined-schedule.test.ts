@@ -4,14 +4,14 @@
  * claims more than the step did.
  */
 import { describe, expect, test } from 'vitest';
-import type { PropertyName } from '../../../src/checker/verdict.js';
+import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import type { Effect } from '../../../src/paxos/effect.js';
 import { joinSends } from '../../../src/paxos/joined-sends.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { createJudge } from '../../../src/checker/judge.js';
-import { runLogSchedule } from '../../../src/sim/log/log-schedule.js';
-import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
+import { runLogSchedule } from '../../../src/sim/schedules/log/log-schedule.js';
+import { smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { presetNamed } from '../judged.js';
 
 const seeds = process.env.PAXOS_TUI_LONG === undefined ? 30 : 3_000;

@@ -11,9 +11,9 @@ import type { Input } from '../../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { Message } from '../../../src/paxos/message.js';
-import { defaultLogProfile } from '../../../src/sim/log/log-faults.js';
-import { runLogSchedule } from '../../../src/sim/log/log-schedule.js';
-import { smallPresetOf } from '../../../src/sim/log/small-copy.js';
+import { defaultLogProfile } from '../../../src/sim/schedules/log/log-faults.js';
+import { runLogSchedule } from '../../../src/sim/schedules/log/log-schedule.js';
+import { smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { presetNamed } from '../judged.js';
 import { appends, runToAnswers, startCluster } from '../log-cluster.js';
 

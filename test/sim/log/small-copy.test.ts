@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { replicasOf } from '../../../src/paxos/log-settings.js';
 import { listPresets } from '../../../src/preset/list.js';
-import { countOperations, smallPresetCommandsMax, smallPresetOf } from '../../../src/sim/log/small-copy.js';
+import { countOperations, smallPresetCommandsMax, smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { presetNamed, presetsFolder } from '../judged.js';
 
 const all = await Promise.all((await listPresets(presetsFolder)).map(({ name }) => presetNamed(name)));

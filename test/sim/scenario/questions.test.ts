@@ -5,17 +5,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { isPlayable } from '../../../src/cli/play/play-source.js';
+import { isPlayable } from '../../../src/cli/scenarios/play-source.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
 import { labelOf } from '../../../src/paxos/configuration.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
-import {
-  parseQuestions,
-  playQuestion,
-  type QuestionRule,
-  type QuestionRun,
-} from '../../../src/sim/scenario/questions.js';
+import { parseQuestions, playQuestion, type QuestionRule, type QuestionRun } from '../../../src/sim/play/questions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { judgeEndedTrace } from '../../../src/sim/scenario/verdict.js';
 

@@ -10,7 +10,7 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { createScriptRunner } from '../../../src/sim/shrink/script-runner.js';
 import { scenarioText, clusterArguments } from '../../../src/sim/shrink/script.js';
 import { shrinkSeed } from '../../../src/sim/shrink/shrink.js';
-import { runWithRandomFaults } from '../../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
 import { verdictAlone } from '../judged.js';
 
 const quirk = 'founds-alone';

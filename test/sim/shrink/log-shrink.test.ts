@@ -16,7 +16,7 @@ import { createScriptRunner } from '../../../src/sim/shrink/script-runner.js';
 import { scenarioText, clusterArguments, presetOfScript, logClusterSpecOf } from '../../../src/sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
 import { commandsFromTrace, wholeTrace } from '../../../src/sim/shrink/script-from-trace.js';
-import { runWithRandomFaults } from '../../../src/sim/run-seed.js';
+import { runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
 import { verdictAlone } from '../judged.js';
 
 const isLong = process.env.PAXOS_TUI_LONG === '1';

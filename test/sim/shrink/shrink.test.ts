@@ -12,7 +12,7 @@ import { createScriptRunner } from '../../../src/sim/shrink/script-runner.js';
 import { presetOfScript, scenarioText } from '../../../src/sim/shrink/script.js';
 import { type ShrunkSeed, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
-import { runPreset, runWithRandomFaults } from '../../../src/sim/run-seed.js';
+import { runPreset, runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
 import { forgetsOnRestart, ignoresItsPromise, learnsFromOneVote, type MachineFactory } from '../broken-machines.js';
 import { presetNamed, verdictAlone } from '../judged.js';
 

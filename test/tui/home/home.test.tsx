@@ -16,8 +16,8 @@ import {
   chooseNextSection,
   withoutHomeFilter,
   withHomeEntries,
-} from '../../../src/tui/home/menu.js';
-import { HomeScreen } from '../../../src/tui/home/home.js';
+} from '../../../src/tui/state/menu.js';
+import { HomeScreen } from '../../../src/tui/screens/home.js';
 import { adjacentTarget } from '../../../src/tui/keys/run-keys.js';
 import { stylePattern, widthOf } from '../../../src/tui/terminal/width.js';
 

@@ -4,11 +4,11 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
-import { headerSentence } from '../../../src/tui/frame/header.js';
+import { headerSentence } from '../../../src/tui/panes/header.js';
 import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js';
 import { reduce } from '../../../src/tui/reduce.js';
-import { type Guide, initialState, type State } from '../../../src/tui/state.js';
-import { formatGuide } from '../../../src/tui/tour/tour.js';
+import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';
+import { formatGuide } from '../../../src/tui/state/tour.js';
 import { factsOf, feedAt, feedOf } from '../scene.js';
 
 const facts = factsOf(await feedAt('run3', 2_000), { kind: 'recorded', mayControl: false, ownsProcesses: false });

@@ -1,11 +1,11 @@
 /** The steps of the tour, and the challenges. Each starts unsolved, and only the right actions complete it. */
 import { describe, expect, test } from 'vitest';
-import { createTourPlayground } from '../../../src/cli/play/open-playground.js';
+import { createTourPlayground } from '../../../src/cli/scenarios/open-playground.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import type { BugName } from '../../../src/paxos/bugs.js';
 import type { Playground } from '../../../src/schema/playground.js';
-import type { HomeEntry } from '../../../src/tui/home/menu.js';
-import type { State } from '../../../src/tui/state.js';
+import type { HomeEntry } from '../../../src/tui/state/menu.js';
+import type { State } from '../../../src/tui/state/state.js';
 import { reduce } from '../../../src/tui/reduce.js';
 import {
   challenges,
@@ -13,7 +13,7 @@ import {
   type TourScreenState,
   type TourStep,
   tourSteps,
-} from '../../../src/tui/tour/steps.js';
+} from '../../../src/tui/state/tour-steps.js';
 import {
   withTourProgress,
   adjacentStep,
@@ -23,7 +23,7 @@ import {
   nextStepTarget,
   updateTour,
   withTourStep,
-} from '../../../src/tui/tour/tour.js';
+} from '../../../src/tui/state/tour.js';
 import { factsOf, feedAt, stateAt } from '../scene.js';
 
 type Played = {

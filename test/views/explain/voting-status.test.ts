@@ -12,7 +12,7 @@ import {
   type BrokenVersion,
   faultProfilesOf,
 } from '../../../src/sim/gallery/broken-versions.js';
-import { runSingleDecreeSchedule } from '../../../src/sim/single/decree-schedule.js';
+import { runSingleDecreeSchedule } from '../../../src/sim/schedules/decree-schedule.js';
 import { explainRecord } from '../../../src/views/explain/explain.js';
 import { VotingStatus } from '../../../src/views/explain/voting-status.js';
 import { exhibitPreset } from '../../sim/gallery/exhibit-preset.js';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeInGroup } from '../../../src/paxos/groups.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
-import { createWorld, loopbackPace } from '../../../src/sim/world.js';
+import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';
 import { createEventLog, type EventLogLine } from '../../../src/views/sentences/event-log.js';
 import { presetNamed } from '../../tui/scene.js';
 

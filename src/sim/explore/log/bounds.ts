@@ -1,12 +1,12 @@
 /** The bounds that make the exploration of a log finite. */
 import { decreeNumber, nodeId, type NodeId } from '../../../paxos/ballot.js';
-import type { PropertyName } from '../../../checker/verdict.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import type { PersistRecord } from '../../../paxos/effect.js';
 import { formatCommand } from '../../../paxos/command.js';
 import type { LogSettings } from '../../../paxos/log-settings.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
-import { formatQuantity } from '../../../views/words.js';
+import { formatQuantity } from '../../../views/words/words.js';
 
 export type LogBounds = {
   /** Number of members. Each one is an acceptor and applies the log. */

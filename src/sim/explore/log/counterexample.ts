@@ -11,7 +11,7 @@ import { createMachine } from '../../../paxos/machine.js';
 import { formatLogBallot } from '../../../paxos/members.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
 import type { LogMessage } from '../../../paxos/message.js';
-import { formatQuantity } from '../../../views/words.js';
+import { formatQuantity } from '../../../views/words/words.js';
 import { replayScenario } from '../../scenario/replay.js';
 import { formatMessage } from '../../scenario/words.js';
 import { clientOfLeader, describeLogBounds, type LogBounds, operationOf } from './bounds.js';

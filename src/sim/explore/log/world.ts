@@ -9,8 +9,8 @@ import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Sl
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import type { Bugs } from '../../../paxos/bugs.js';
-import type { PropertyName } from '../../../checker/verdict.js';
-import { batchWords } from '../../../views/log-words.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
+import { batchWords } from '../../../views/words/log-words.js';
 import type { Finding } from '../single/properties.js';
 import { finishHash, itemOf, mixHashLaneA, mixHashLaneB } from '../intern.js';
 import { canonicalKeyOf } from '../plain-data.js';
@@ -32,7 +32,7 @@ import {
   type ReplicaStates,
 } from './replica-states.js';
 import { numbersPerFingerprintPair, type StateBatch, type StateSpace } from '../search.js';
-import { formatQuantity } from '../../../views/words.js';
+import { formatQuantity } from '../../../views/words/words.js';
 import { getOrAdd } from '../../../paxos/update.js';
 
 /** One step of the exploration. Replicas are named by their index, which is also their id. */

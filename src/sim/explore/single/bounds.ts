@@ -1,7 +1,7 @@
 /** The bounds that make the exploration of single decrees finite. Everything within them is explored. */
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
-import { formatQuantity } from '../../../views/words.js';
+import { formatQuantity } from '../../../views/words/words.js';
 
 export type SingleDecreeBounds = {
   readonly proposers: number;

@@ -23,7 +23,7 @@ import {
 } from './node-steps.js';
 import { checkProperties, type Finding, type HistoryOfNode, type PropertyContext } from './properties.js';
 import { type Envelopes, envelopesMax, type ProposerLearnerLinks } from './envelopes.js';
-import type { PropertyName } from '../../../checker/verdict.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import { createVectorMap, itemOf } from '../intern.js';
 import type { NodeStates } from '../node-states.js';
 

@@ -12,8 +12,8 @@ import {
 } from '../../../paxos/ballot.js';
 import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
-import type { PropertyName } from '../../../checker/verdict.js';
-import { formatProposal, formatQuantity } from '../../../views/words.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
+import { formatProposal, formatQuantity } from '../../../views/words/words.js';
 import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 

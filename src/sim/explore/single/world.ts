@@ -6,7 +6,7 @@
 import { decreeNumber } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
 import type { SingleDecreeFunctions } from '../../../paxos/single/machine.js';
-import type { PropertyName } from '../../../checker/verdict.js';
+import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import {
   clusterLayoutFor,
   type SingleDecreeBounds,

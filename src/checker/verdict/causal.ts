@@ -1,0 +1,357 @@
+/**
+ * Puts the nodes' records into causal order. They arrive out of order: a learner's record may come 50 ms before the
+ * record of the acceptor whose vote the learner counted.
+ *
+ * - The records of one incarnation are ordered by sequence number. A missing number is a gap.
+ * - The record of receiving a message waits for the record of sending it.
+ * - The first record of a restarted node waits for the end of the previous incarnation, unless the two overlap.
+ * - A killed process loses its last records. Once it is known to have exited, the steps that were waiting for those
+ *   records are delivered with `senderLost`. The received message is then the only evidence of what was sent.
+ * - `nodeOfLostCause` says whether a record depends on a lost one, through any number of steps, messages and restarts.
+ *   For such a record, a missing earlier event is no proof of a bug: the lost record may have contained the event.
+ * - If a node was started by hand, we wait for its records only as long as it keeps reporting.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { PersistRecord } from '../../paxos/effect.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { NodeRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+
+export type CausalOrderListener = {
+  /**
+   * Called with each record in causal order. `senderLost` is true if the record is about a received message, and the
+   * sender's record of sending it will never arrive.
+   */
+  deliver(record: NodeRecord, senderLost: boolean): void;
+  /** Called after the first record of an incarnation. */
+  onStart?(node: NodeId, incarnation: number): void;
+  /** Called if the records `from` to `to` are missing although later ones have arrived. */
+  onGap(node: NodeId | null, incarnation: number, from: number, to: number): void;
+  /** Called once for a hand-started node that never reports, although others receive its messages. */
+  onNotReporting?(node: NodeId): void;
+  /** Called with the number of records that were delivered although their causes never arrived. */
+  onMissingCause(waiting: number): void;
+};
+
+type IncarnationRecords = {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  /** The sequence number after the last record that arrived. */
+  nextArrivalSequence: number;
+  /** The sequence number after the last record that was delivered. */
+  nextDeliverySequence: number;
+  queue: NodeRecord[];
+  queueHead: number;
+  /** Whether the process of this incarnation has ended, so that nothing more will arrive. */
+  hasProcessEnded: boolean;
+  /** Whether the process ended gracefully, after it had reported everything. */
+  isFullyReported: boolean;
+  /**
+   * Whether a record of a later incarnation was delivered. Further records of this incarnation are dropped, since they
+   * would come in the wrong order.
+   */
+  isSuperseded: boolean;
+  /**
+   * Earlier incarnations that were still running when this one started. This incarnation does not wait for their
+   * records.
+   */
+  concurrentIncarnations: readonly IncarnationRecords[];
+  /** The latest gaps in the sequence numbers, each with its first and last missing number. */
+  readonly sequenceGaps: { readonly from: number; readonly to: number }[];
+  /** Incarnations whose next record waits for a record of this incarnation. */
+  blockedIncarnations: IncarnationRecords[];
+  /** The first record (`sequence`) that depends on a lost step of `node`, or null. All later records do, too. */
+  lostCause: { readonly sequence: number; readonly node: NodeId } | null;
+};
+
+/** The records that a node reported as persisted: their number, and the last one. */
+type PersistedRecords = { readonly count: number; readonly lastRecord: PersistRecord | null };
+
+const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
+
+/**
+ * Maximum number of records that are held back until their causes arrive, say from a paused node. Above this limit, all
+ * of them are delivered at once, and the verdict is unknown.
+ */
+const waitingRecordsMax = 100_000;
+
+/** Limit on the gaps stored per incarnation. Dropping old gaps is safe: any gap already makes the verdict unknown. */
+const sequenceGapsMax = 1_000;
+
+export class CausalOrder {
+  readonly #streams = new Map<number, IncarnationRecords>();
+  #supervisorArrived = 0;
+  /** The first reported incarnation of each node, for a cluster started by hand; otherwise null. */
+  #firstIncarnations: Map<NodeId, number> | null = null;
+  readonly #notReporting = new Set<NodeId>();
+  readonly #persisted = new Map<NodeId, PersistedRecords>();
+  /**
+   * A work list of the incarnations whose next record may be ready. It replaces recursion, which could overflow the
+   * stack on a long chain of waiting records.
+   */
+  readonly #streamsToCheck: IncarnationRecords[] = [];
+  waiting = 0;
+
+  constructor(
+    private readonly listener: CausalOrderListener,
+    private readonly waitingMax = waitingRecordsMax,
+  ) {}
+
+  /** Returns the time of the oldest waiting record; null if there is none. */
+  get waitingSinceMs(): number | null {
+    let oldest: number | null = null;
+    for (const { queue, queueHead } of this.#streams.values()) {
+      const atMs = queue[queueHead]?.atMs;
+      if (atMs !== undefined && (oldest === null || atMs < oldest)) oldest = atMs;
+    }
+    return oldest;
+  }
+
+  /**
+   * Returns the node whose unreported step causally precedes this record. Returns null if all preceding steps were
+   * reported.
+   */
+  nodeOfLostCause(node: NodeId, incarnation: number, sequence: number): NodeId | null {
+    const lost = this.#streams.get(streamKey(node, incarnation))?.lostCause ?? null;
+    return lost !== null && sequence >= lost.sequence ? lost.node : null;
+  }
+
+  fold(record: TraceRecord): void {
+    // Most records are steps, so this test comes first.
+    if (record.kind === 'step') this.#receive(record, record.node, record.incarnation, record.sequence, record.cause);
+    else if (record.node === null) this.#foldSupervisor(record);
+    else this.#receive(record, record.node, record.incarnation, record.sequence, null);
+    this.#drainStreams(false);
+    if (this.waiting <= this.waitingMax) return;
+    this.#deliverAll();
+  }
+
+  /** Ends the trace: waiting records are delivered without their causes. */
+  endTrace(): void {
+    if (this.waiting > 0) this.#deliverAll();
+    for (const stream of this.#streams.values()) stream.hasProcessEnded = true;
+  }
+
+  #foldSupervisor(record: TraceRecord): void {
+    if (record.sequence < this.#supervisorArrived) return;
+    if (record.sequence > this.#supervisorArrived) {
+      this.listener.onGap(null, record.incarnation, this.#supervisorArrived, record.sequence - 1);
+    }
+    this.#supervisorArrived = record.sequence + 1;
+    if (record.kind === 'run' && record.byHand === true) this.#firstIncarnations ??= new Map();
+    if (record.kind !== 'process') return;
+    const { subject, subjectIncarnation, event } = record;
+    if (event.type === 'spawned') {
+      const stream = this.#stream(subject, subjectIncarnation);
+      stream.concurrentIncarnations = [...this.#earlierIncarnations(stream)].filter(
+        ({ hasProcessEnded }) => !hasProcessEnded,
+      );
+    } else if (event.type === 'reporting') {
+      if (this.#firstIncarnations?.has(subject) === false) this.#firstIncarnations.set(subject, subjectIncarnation);
+      this.#stream(subject, subjectIncarnation).hasProcessEnded = false;
+    } else if (event.type === 'exited' || event.type === 'not-reporting') {
+      const stream = this.#stream(subject, subjectIncarnation);
+      stream.hasProcessEnded = true;
+      stream.isFullyReported = event.type === 'exited' ? event.code === 0 : event.how === 'left';
+      this.#recheckWaiters(stream);
+    }
+  }
+
+  #receive(record: NodeRecord, node: NodeId, incarnation: number, sequence: number, cause: MessageKey | null): void {
+    const stream = this.#stream(node, incarnation);
+    // The record was reported twice, or too late.
+    if (sequence < stream.nextArrivalSequence || stream.isSuperseded) return;
+    if (sequence > stream.nextArrivalSequence) {
+      const gap = { from: stream.nextArrivalSequence, to: sequence - 1 };
+      stream.sequenceGaps.push(gap);
+      if (stream.sequenceGaps.length > sequenceGapsMax) stream.sequenceGaps.shift();
+      this.listener.onGap(node, incarnation, gap.from, gap.to);
+    }
+    stream.nextArrivalSequence = sequence + 1;
+    if (stream.queue.length > 0) {
+      stream.queue.push(record);
+      this.waiting++;
+      return;
+    }
+    const blocker = this.#blockerOf(stream, cause);
+    if (blocker === null) this.#deliver(stream, record, sequence, cause, false);
+    else {
+      stream.queue.push(record);
+      this.waiting++;
+      blocker.blockedIncarnations.push(stream);
+    }
+  }
+
+  #drainStreams(force: boolean): void {
+    for (let stream = this.#streamsToCheck.pop(); stream !== undefined; stream = this.#streamsToCheck.pop())
+      this.#drain(stream, force);
+  }
+
+  /**
+   * Delivers the records that are ready. With `force`, the waiting records are delivered, too, as if their causes were
+   * lost.
+   */
+  #drain(stream: IncarnationRecords, force: boolean): void {
+    for (let record = stream.queue[stream.queueHead]; record !== undefined; record = stream.queue[stream.queueHead]) {
+      const cause = causeOf(record);
+      const blocker = this.#blockerOf(stream, cause);
+      if (blocker !== null && !force) {
+        blocker.blockedIncarnations.push(stream);
+        return;
+      }
+      this.#dequeue(stream);
+      this.#deliver(stream, record, record.sequence, cause, force);
+    }
+  }
+
+  #deliver(
+    stream: IncarnationRecords,
+    record: NodeRecord,
+    sequence: number,
+    cause: MessageKey | null,
+    force: boolean,
+  ): void {
+    const senderLost = cause !== null && this.#isLost(cause, force);
+    const isFirst = stream.nextDeliverySequence === 0;
+    if (isFirst) for (const before of this.#earlierIncarnations(stream)) before.isSuperseded = true;
+    if (stream.lostCause === null) {
+      const node = senderLost ? cause.from : this.#lostCauseOfStep(stream, record, cause);
+      if (node !== null) stream.lostCause = { sequence, node };
+    }
+    if (record.kind === 'step') this.#recordPersisted(record);
+    stream.nextDeliverySequence = sequence + 1;
+    if (stream.blockedIncarnations.length > 0) this.#recheckWaiters(stream);
+    this.listener.deliver(record, senderLost);
+    if (isFirst) this.listener.onStart?.(stream.node, stream.incarnation);
+  }
+
+  #lostCauseOfStep(stream: IncarnationRecords, record: NodeRecord, cause: MessageKey | null): NodeId | null {
+    if (cause !== null) return this.nodeOfLostCause(cause.from, cause.incarnation, cause.step);
+    if (record.kind !== 'step' || record.input.type !== 'boot') return null;
+    return this.#lostCauseOfStart(stream, record.input.recovered);
+  }
+
+  /**
+   * Checks whether the state that a restarted node recovered from its disk depends on an unreported step. Only the disk
+   * matters, since nothing else survives a restart. Returns the node that took the unreported step, or null.
+   */
+  #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
+    if (recovered.length === 0) return null;
+    const earlier = [...this.#earlierIncarnations(stream)];
+    const { count, lastRecord } = this.#persisted.get(stream.node) ?? noPersistedRecords;
+    const isReported = count === recovered.length && JSON.stringify(lastRecord) === JSON.stringify(recovered.at(-1));
+    if (!isReported && !earlier.every(({ isFullyReported }) => isFullyReported)) return stream.node;
+    return earlier.find(({ lostCause }) => lostCause !== null)?.lostCause?.node ?? null;
+  }
+
+  #recordPersisted({ node, input, effects }: StepRecord): void {
+    if (input.type === 'boot') {
+      this.#persisted.set(node, { count: input.recovered.length, lastRecord: input.recovered.at(-1) ?? null });
+    }
+    for (const effect of effects) {
+      if (effect.type !== 'persist') continue;
+      const { record } = effect;
+      const { count } = this.#persisted.get(node) ?? noPersistedRecords;
+      // A checkpoint replaces the content of the disk by its own records.
+      if (record.type !== 'checkpoint') this.#persisted.set(node, { count: count + 1, lastRecord: record });
+      else this.#persisted.set(node, { count: record.records.length, lastRecord: record.records.at(-1) ?? null });
+    }
+  }
+
+  #dequeue(stream: IncarnationRecords): void {
+    stream.queueHead++;
+    this.waiting--;
+    if (stream.queueHead === stream.queue.length) {
+      stream.queue.length = 0;
+      stream.queueHead = 0;
+    } else if (stream.queueHead >= 1_024 && stream.queueHead * 2 > stream.queue.length) {
+      stream.queue = stream.queue.slice(stream.queueHead);
+      stream.queueHead = 0;
+    }
+  }
+
+  #recheckWaiters(stream: IncarnationRecords): void {
+    this.#streamsToCheck.push(...stream.blockedIncarnations);
+    stream.blockedIncarnations = [];
+  }
+
+  /**
+   * Returns the incarnation whose records must be delivered before the next record of `stream`, or null. `cause` is the
+   * message that led to the record.
+   */
+  #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
+    if (stream.nextDeliverySequence === 0) {
+      for (const before of this.#earlierIncarnations(stream)) {
+        if (!before.hasProcessEnded || before.queueHead < before.queue.length) return before;
+      }
+    }
+    if (cause === null) return null;
+    const { from, incarnation, step } = cause;
+    const sender = this.#stream(from, incarnation);
+    if (sender.nextDeliverySequence > step) return null;
+    // If the sender's process has ended and never reported the step, the record of the step is lost.
+    const isLost =
+      sender.hasProcessEnded && sender.nextArrivalSequence <= step && sender.queueHead === sender.queue.length;
+    return isLost ? null : sender;
+  }
+
+  /**
+   * Yields the node's earlier incarnations, newest first. Stops after the first one that has delivered a record, since
+   * that record has already waited for all older incarnations.
+   */
+  *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
+    const first = this.#firstIncarnations?.get(stream.node) ?? 1;
+    for (let incarnation = stream.incarnation - 1; incarnation >= first; incarnation--) {
+      const before = this.#stream(stream.node, incarnation);
+      if (stream.concurrentIncarnations.includes(before)) continue;
+      yield before;
+      if (before.nextDeliverySequence > 0) return;
+    }
+  }
+
+  #isLost({ from, incarnation, step }: MessageKey, force: boolean): boolean {
+    const sender = this.#stream(from, incarnation);
+    if (this.#firstIncarnations?.has(from) === false && !this.#notReporting.has(from)) {
+      this.#notReporting.add(from);
+      this.listener.onNotReporting?.(from);
+    }
+    if (sender.nextDeliverySequence <= step) return force || sender.hasProcessEnded;
+    return sender.sequenceGaps.length > 0 && sender.sequenceGaps.some((gap) => step >= gap.from && step <= gap.to);
+  }
+
+  #deliverAll(): void {
+    this.listener.onMissingCause(this.waiting);
+    // `#drainStreams` takes the last stream first, so the earliest incarnations go at the end. That way, records from
+    // before a restart are delivered before records from after it.
+    const streams = [...this.#streams.values()].sort((a, b) => b.incarnation - a.incarnation);
+    this.#streamsToCheck.push(...streams);
+    this.#drainStreams(true);
+  }
+
+  #stream(node: NodeId, incarnation: number): IncarnationRecords {
+    const key = streamKey(node, incarnation);
+    const known = this.#streams.get(key);
+    if (known !== undefined) return known;
+    const stream: IncarnationRecords = {
+      node,
+      incarnation,
+      nextArrivalSequence: 0,
+      nextDeliverySequence: 0,
+      queue: [],
+      queueHead: 0,
+      hasProcessEnded: this.#firstIncarnations !== null,
+      isFullyReported: false,
+      isSuperseded: false,
+      concurrentIncarnations: [],
+      sequenceGaps: [],
+      blockedIncarnations: [],
+      lostCause: null,
+    };
+    this.#streams.set(key, stream);
+    return stream;
+  }
+}
+
+const causeOf = (record: NodeRecord): MessageKey | null => (record.kind === 'step' ? record.cause : null);
+
+/** Combines node and incarnation in one number: ids are below 2^21 and incarnations below 2^32. */
+const streamKey = (node: NodeId, incarnation: number): number => incarnation * 0x20_0000 + node;

@@ -1,0 +1,78 @@
+/**
+ * Decides whether the times of two records can be compared. This is possible only if both processes read the same
+ * clock, and if nobody can set this clock. Steps of the same process need no clock, since their records are numbered.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+
+/** The clock of a process. Processes whose clocks have the same name read the same clock. */
+export type NodeClock = {
+  readonly name: string;
+  /** Whether the clock is monotonic. If somebody can set a clock, a later event may get an earlier timestamp. */
+  readonly isMonotonic: boolean;
+};
+
+const incarnationKey = (node: NodeId | null, incarnation: number): string => `${node}.${incarnation}`;
+
+/** The time of a report. `node` is null for the supervisor. */
+type ReportTime = { readonly node: NodeId | null; readonly incarnation: number; readonly atMs: number };
+
+const virtualClock: NodeClock = { name: 'virtual', isMonotonic: true };
+const wallClock: NodeClock = { name: 'wall', isMonotonic: false };
+const trustedWallClock: NodeClock = { ...wallClock, isMonotonic: true };
+
+export class Clocks {
+  #runClock: NodeClock = virtualClock;
+  /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
+  readonly #clockByIncarnation = new Map<string, NodeClock>();
+  /**
+   * The send times of messages, by node and incarnation, then by step. They are kept only if the timestamps come from
+   * the wall clock, to detect that somebody has reset it.
+   */
+  readonly #sentAtMs = new Map<string, number[]>();
+
+  /** Processes a record of the supervisor. All records of the supervisor must be passed in order. */
+  fold(record: TraceRecord): void {
+    if (record.kind === 'run') {
+      if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
+      // A run without an address is a simulation, whose clock is virtual.
+      else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
+    } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
+      const { clock } = record.event;
+      // A node that does not name its clock may run on another host, so its times cannot be compared with those of
+      // other nodes.
+      const its =
+        clock === undefined ? { name: `of ${record.subject}`, isMonotonic: false } : { name: clock, isMonotonic: true };
+      this.#clockByIncarnation.set(incarnationKey(record.subject, record.subjectIncarnation), its);
+    }
+  }
+
+  /**
+   * Detects a change of the wall clock during the run: a message then seems to arrive before it was sent. From then on,
+   * timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they contain only
+   * wall-clock times. Steps must be passed in causal order.
+   */
+  recordStep({ node, incarnation, sequence, atMs, cause }: StepRecord): void {
+    if (this.#runClock !== trustedWallClock) return;
+    const life = incarnationKey(node, incarnation);
+    const sentAtMs = this.#sentAtMs.get(life) ?? [];
+    this.#sentAtMs.set(life, sentAtMs);
+    sentAtMs[sequence] = atMs;
+    const sent =
+      cause === null ? undefined : this.#sentAtMs.get(incarnationKey(cause.from, cause.incarnation))?.[cause.step];
+    if (sent === undefined || sent <= atMs) return;
+    this.#runClock = wallClock;
+    this.#sentAtMs.clear();
+  }
+
+  clockOf(node: NodeId | null, incarnation: number): NodeClock {
+    if (this.#clockByIncarnation.size === 0) return this.#runClock;
+    return this.#clockByIncarnation.get(incarnationKey(node, incarnation)) ?? this.#runClock;
+  }
+
+  /** Returns the time from one report to the other. Returns null if their clocks cannot be compared. */
+  msBetween(one: ReportTime, other: ReportTime): number | null {
+    const [first, second] = [this.clockOf(one.node, one.incarnation), this.clockOf(other.node, other.incarnation)];
+    return first.isMonotonic && first.name === second.name ? other.atMs - one.atMs : null;
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * The verdict on a run: the violated properties with their evidence, and whether the preset's expectation holds. This
+ * file also lists the checked properties of single-decree Paxos and of hosted programs. Those of a replicated log are
+ * in log-property-names.ts.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import {
+  type LogPropertyName,
+  broadcastPropertySentences,
+  logPropertySentences,
+  paperLabelText,
+} from './log-property-names.js';
+import type { GlossaryTerm } from '../../views/words/glossary.js';
+import { consistencyModels, type HostedSettings } from '../../paxos/hosted.js';
+
+export type PropertyName =
+  | 'agreement'
+  | 'validity'
+  | 'integrity'
+  | 'promise-monotone'
+  | 'accept-respects-promise'
+  | 'one-value-per-ballot'
+  | 'safe-at'
+  | 'chosen-means-quorum'
+  | 'learned-means-chosen'
+  | LogPropertyName
+  | HostedPropertyName
+  | CoursePropertyName;
+
+/** A record of the trace, and a sentence about what it shows. */
+export type Evidence = {
+  readonly node: NodeId | null;
+  readonly incarnation: number;
+  readonly sequence: number;
+  readonly atMs: number;
+  readonly text: string;
+};
+
+export type Violation = {
+  readonly property: PropertyName;
+  readonly text: string;
+  /** The records that contradict each other. For hosted programs, there may be more than two. */
+  readonly evidence: readonly [Evidence, Evidence, ...Evidence[]];
+};
+
+export type Verdict = {
+  readonly state: 'holds' | 'violated' | 'unknown';
+  /**
+   * The earliest violations, up to a limit. The first violation of each property is included even beyond that limit.
+   * `violationCount` also counts the violations that are left out.
+   */
+  readonly violations: readonly Violation[];
+  readonly violationCount: number;
+  /** Reasons for an unknown verdict, as sentences without a full stop. They are listed even after a violation. */
+  readonly unknown: readonly string[];
+  /** Whether the verdict is unknown only because a hand-started cluster ran before this dashboard attached. */
+  readonly isOnlyUnwatched: boolean;
+  /** Number of records that are held back until the records that caused them arrive. */
+  readonly pending: number;
+  /** The timestamp (`atMs`) of the oldest record that is held back; null if there is none. */
+  readonly pendingSinceMs: number | null;
+  /**
+   * One sentence that explains why the current decree is not decided. Null if it is decided, or if there is no
+   * obstacle.
+   */
+  readonly stuck: string | null;
+  /** The checked properties, in the order in which the output lists them. */
+  readonly checked: readonly PropertyName[];
+  /** Properties that cannot be checked at this trace level or for this app. */
+  readonly notChecked: readonly PropertyName[];
+  /**
+   * Things that this run could not test. A verdict of "no violation" does not cover them. Each entry is a sentence
+   * without a full stop. Absent if the list would be empty.
+   */
+  readonly limits?: readonly string[];
+};
+
+export type ExpectationState = {
+  readonly state: 'open' | 'held' | 'failed';
+  /** One sentence about the result so far. */
+  readonly text: string;
+};
+
+/** Moves a violation of agreement to the front. It matters most: the other properties exist to ensure agreement. */
+export function sortAgreementFirst(verdict: Verdict): Verdict {
+  const isWorst = ({ property }: Violation): boolean => property === 'agreement';
+  const [first] = verdict.violations;
+  if (first === undefined || isWorst(first) || !verdict.violations.some(isWorst)) return verdict;
+  const others = verdict.violations.filter((violation) => !isWorst(violation));
+  return { ...verdict, violations: [...verdict.violations.filter(isWorst), ...others] };
+}
+
+// For each checked property, a sentence that states it. The output lists the properties in this order.
+
+const decreePropertySentences = {
+  agreement: 'no two nodes decided different values in the same instance of Paxos (decree)',
+  validity: 'every proposed or decided value was submitted by a client',
+  integrity: 'no node changed its decision, even after a restart',
+  'promise-monotone': 'no acceptor lowered its promise, even after a restart',
+  'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
+  'one-value-per-ballot': 'no ballot carried two values',
+  'safe-at':
+    'each proposer waited for a quorum of promises; ' +
+    'if acceptors reported earlier votes, it proposed the value with the highest ballot',
+  'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
+  'learned-means-chosen': 'every learned value was chosen',
+  progress: 'if the cluster ran long enough without faults, everybody learned the decision',
+} as const satisfies Partial<Record<PropertyName, string>>;
+
+export const decreePropertyNames = Object.keys(
+  decreePropertySentences,
+) as readonly (keyof typeof decreePropertySentences)[];
+
+/**
+ * Returns the sentence that states each property. The same property name can mean different things in different
+ * protocols. So this function first recognises the protocol by its list of checked properties (`checked`).
+ */
+export function propertySentencesOf(checked: readonly PropertyName[]): { readonly [name in PropertyName]: string } {
+  const all = {
+    ...coursePropertySentences,
+    ...hostedPropertySentences,
+    ...logPropertySentences,
+    ...decreePropertySentences,
+  };
+  if (checked.includes('invariants')) return { ...all, agreement: 'no two nodes decided different values' };
+  if (checked.includes('well-formed')) return { ...all, ...hostedPropertySentences };
+  if (checked.includes('same-order')) return { ...all, ...broadcastPropertySentences };
+  return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };
+}
+
+/**
+ * Glossary entries for the properties of Paxos, used by the help and the search. They explain the names that the
+ * screens show after "VIOLATED".
+ */
+export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
+  ...logPropertySentences,
+  ...decreePropertySentences,
+}).map(([word, sentence]) => ({
+  word,
+  text: `A property that the checker verifies: ${sentence}.${paperLabelText(word)}`,
+  screenLocation: 'header, after VIOLATED',
+}));
+
+/** The properties that programs of the course must have, each as a sentence without a full stop. */
+const coursePropertySentences = {
+  'one-order': 'no two learners printed different values at the same line number',
+  'only-submitted': 'learners printed only what a client had submitted',
+  'once-each': 'no learner printed a value more often than it was submitted',
+  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after its submission',
+} as const;
+
+export type CoursePropertyName = keyof typeof coursePropertySentences;
+
+export const coursePropertyNames = Object.keys(coursePropertySentences) as readonly CoursePropertyName[];
+
+/** The properties of hosted programs, as sentences without a full stop. The multicast course has its own list. */
+const hostedPropertySentences = {
+  'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
+  'same-payload': 'each answer echoed what the client had sent',
+  'unique-ids': 'no id was handed out twice',
+  'nothing-invented': 'each read returned only values that a client had added',
+  'nothing-lost': 'every acknowledged value is in the final read of every node',
+  'right-sum': 'each final read of the counter returned the sum of all additions',
+  linearizability: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
+  'unique-offsets': 'no two messages got the same position (offset) in the same log',
+  'nothing-skipped': 'reading a log never skipped a message that a node had confirmed as stored',
+  'growing-offsets':
+    'nodes returned the messages of a log in order, and none from before the position that the client asked for',
+  'committed-offsets': 'no node overstated how far the clients had read in a log',
+  'read-uncommitted': 'there is one order of the transactions, and every key received its writes in that order',
+  'read-committed':
+    'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
+  'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
+  serializable: 'the transactions behaved as if they ran one at a time',
+  'strict-serializable':
+    'the transactions behaved as if they ran one at a time, in an order that agrees with real time',
+  agreement: 'all answers contained the same decided value',
+  validity: 'the decided value was one that a client had proposed',
+  invariants: 'each invariant of the protocol held after every step',
+} as const;
+
+export type HostedPropertyName = keyof typeof hostedPropertySentences;
+
+const propertiesOfWorkload: { readonly [Name in HostedSettings['workload']]: readonly HostedPropertyName[] } = {
+  echo: ['well-formed', 'same-payload'],
+  'unique-ids': ['well-formed', 'unique-ids'],
+  broadcast: ['well-formed', 'nothing-invented', 'nothing-lost'],
+  'g-set': ['well-formed', 'nothing-invented', 'nothing-lost'],
+  'g-counter': ['well-formed', 'nothing-invented', 'right-sum'],
+  'pn-counter': ['well-formed', 'nothing-invented', 'right-sum'],
+  'lin-kv': ['well-formed', 'linearizability'],
+  kafka: [
+    'well-formed',
+    'nothing-invented',
+    'unique-offsets',
+    'nothing-skipped',
+    'growing-offsets',
+    'committed-offsets',
+  ],
+  'txn-list-append': ['well-formed', 'nothing-invented'],
+  'txn-rw-register': ['well-formed', 'nothing-invented'],
+  consensus: ['well-formed', 'agreement', 'validity'],
+  protocol: ['agreement', 'invariants'],
+};
+
+/**
+ * Returns the checked properties. For transactions they include the requested consistency model and all weaker ones.
+ */
+export function checkedProperties({
+  workload,
+  consistencyModel = 'strict-serializable',
+}: HostedSettings): readonly HostedPropertyName[] {
+  const models = consistencyModels.slice(0, consistencyModels.indexOf(consistencyModel) + 1);
+  return [...propertiesOfWorkload[workload], ...(workload.startsWith('txn') ? models : [])];
+}

@@ -1,0 +1,222 @@
+/** Collects the results of all checks: violations with their evidence, and reasons why something is unknown. */
+import type { AppName } from '../../paxos/app.js';
+import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
+import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { QuorumSizes } from '../../paxos/quorum.js';
+import type { Evidence, PropertyName, Violation } from './verdict.js';
+import { batchWords } from '../../views/words/log-words.js';
+import { commandsOf } from '../../paxos/command.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
+import { getOrAdd } from '../../paxos/update.js';
+
+/** Identifies the record that shows a fact. The other fields of the record are not kept. */
+export type EvidenceRecord = Omit<Evidence, 'text'>;
+
+/** Maximum number of violations that are kept. The first one of each property is always kept, and all are counted. */
+const defaultViolationsMax = 20;
+const unknownReasonsMax = 20;
+
+export class Violations {
+  /** Never changed in place: each new violation creates a new array. So a verdict can use it without a copy. */
+  violations: readonly Violation[] = [];
+  violationCount = 0;
+  /** Sentences about what the run could not test, as in `Verdict`. */
+  limits: readonly string[] = [];
+  readonly #unknown = new Set<string>();
+  #unknownCount = 0;
+  #unwatchedCount = 0;
+  /** Descriptions of suspected violations that may be false alarms, since some trace records are lost. */
+  readonly #unexplained = new Set<string>();
+  #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
+  readonly #labels = new Map<NodeId, string>();
+  readonly acceptors: ReadonlySet<NodeId>;
+  readonly quorum: QuorumSizes;
+  readonly ballotText: BallotFormatter;
+  /** The properties that can be violated; null means all. */
+  #checked: ReadonlySet<PropertyName> | null = null;
+
+  constructor(
+    private readonly configuration: ClusterLayout,
+    private readonly violationsMax = defaultViolationsMax,
+  ) {
+    this.ballotText = ballotFormatterOf(configuration);
+    this.acceptors = new Set(configuration.acceptors);
+    this.quorum = singleDecreeQuorums(configuration);
+  }
+
+  label(node: NodeId): string {
+    return getOrAdd(this.#labels, node, () => labelOf(this.configuration, node));
+  }
+
+  /** Sets the properties that this run checks. The output lists each of them. */
+  setCheckedProperties(checked: readonly PropertyName[]): void {
+    this.#checked = new Set(checked);
+  }
+
+  /** Adds a violation that is proven by records that contradict each other. No lost record could explain it away. */
+  addViolation(
+    property: PropertyName,
+    text: string,
+    first: Evidence,
+    second: Evidence,
+    ...more: readonly Evidence[]
+  ): void {
+    if (this.#checked?.has(property) === false) return;
+    this.violationCount++;
+    const isKept =
+      this.violations.length < this.violationsMax || this.violations.every((each) => each.property !== property);
+    if (!isKept) return;
+    const evidence = [first, second, ...more] as const;
+    this.violations = [...this.violations, { property, text, evidence }];
+  }
+
+  /**
+   * Sets the lookup for lost steps. If a record depends on a step that was never reported, `lostBefore` returns the
+   * node that took the step. Otherwise it returns null.
+   */
+  setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
+    this.#lostCauseOf = lostBefore;
+  }
+
+  /** Whether the record causally follows a step that a killed process never reported. */
+  followsLostStep(origin: EvidenceRecord): boolean {
+    return this.#lostCauseOf(origin) !== null;
+  }
+
+  /**
+   * Reports that an event is missing before `second`. Normally this is a violation. The verdict is 'unknown' instead if
+   * the event's record may be lost: the trace has a gap, or `second` depends on an unreported step of a killed process.
+   */
+  addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
+    const lost = this.#lostCauseOf(second);
+    if (lost === null) this.addNeverReportedEvent(property, text, first, second);
+    else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
+      const steps = `some steps of ${this.label(lost)} are missing from the recording`;
+      this.#unexplained.add(`${text}. This may be a false alarm, since ${steps}`);
+    }
+  }
+
+  /**
+   * Adds a violation for an event that should have happened but did not. Call this only after every process that could
+   * report the event has reported all its steps. Does nothing after `addUnknownReason`, since records may be missing.
+   */
+  addNeverReportedEvent(
+    property: PropertyName,
+    text: string,
+    first: Evidence,
+    second: Evidence,
+    ...more: readonly Evidence[]
+  ): void {
+    if (this.#unknownCount === 0) this.addViolation(property, text, first, second, ...more);
+  }
+
+  /**
+   * Adds a reason for an unknown verdict. `isUnwatched` is true if the reason is about the time before this dashboard
+   * attached.
+   */
+  addUnknownReason(reason: string, isUnwatched = false): void {
+    this.#unknownCount++;
+    if (isUnwatched) this.#unwatchedCount++;
+    if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
+  }
+
+  /** Whether all reasons for an unknown verdict are about the time before this dashboard attached. */
+  get isOnlyUnwatched(): boolean {
+    return this.#unknownCount > 0 && this.#unwatchedCount === this.unknownCount;
+  }
+
+  /** Number of reasons for an unknown verdict, including those that are not listed. */
+  get unknownCount(): number {
+    return this.#unknownCount + this.#unexplained.size;
+  }
+
+  get unknownReasons(): readonly string[] {
+    return [...this.#unknown, ...this.#unexplained];
+  }
+}
+
+/** Returns the part of a record that evidence needs, so that the record itself need not be kept. */
+export const compactEvidence = ({ node, incarnation, sequence, atMs }: EvidenceRecord): EvidenceRecord => ({
+  node,
+  incarnation,
+  sequence,
+  atMs,
+});
+
+export const evidence = ({ node, incarnation, sequence, atMs }: EvidenceRecord, text: string): Evidence => ({
+  node,
+  incarnation,
+  sequence,
+  atMs,
+  text,
+});
+
+/** Creates a sentence about missing reports of a node or of the supervisor. */
+export function missingReportsText(
+  violations: Violations,
+  node: NodeId | null,
+  incarnation: number,
+  from: number,
+  to: number,
+): string {
+  const what = from === to ? `report ${from}` : `reports ${from} to ${to}`;
+  if (node === null) return `${what} of the supervisor ${from === to ? 'is' : 'are'} missing`;
+  const who = `${violations.label(node)} (incarnation ${incarnation})`;
+  return `${what} of ${who} ${from === to ? 'is' : 'are'} missing`;
+}
+
+/** Returns a sentence for the user: the node's steps before its first report are known only from other nodes. */
+export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
+  `the recording lacks the first steps of ${violations.label(node)}, so they are inferred from the messages it sent`;
+
+/** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
+export const missingCauseText = (waiting: number): string =>
+  waiting === 1
+    ? 'a recorded event was caused by an event that is missing from the recording'
+    : `${waiting} recorded events were caused by events that are missing from the recording`;
+
+/** Maximum length of a text in a sentence. Longer ones are cut. */
+const shownLengthMax = 60;
+
+/** Describes a slot's value for the user: its operations, such as "put a 1", or its digest if `text` is unknown. */
+export function batchOrDigestText(digest: number, text: string | null): string {
+  if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
+  const words = shortenedText(batchWords(text));
+  const hasCommands = (commandsOf(text)?.length ?? 0) > 0;
+  return hasCommands ? `"${words}"` : words;
+}
+
+/** Example: `"put a 1" for slot 12 in ballot 2.r0`. */
+export const slotProposalText = (value: string, slot: number, ballot: string): string =>
+  `${value} for slot ${slot} in ballot ${ballot}`;
+
+/** Example: "2 promises and 3 votes". */
+export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
+  `${formatQuantity(phase1, 'promise')} and ${formatQuantity(phase2, 'vote')}`;
+
+/** Describes a configuration in full, so that the reader can see where two configurations differ. */
+export function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
+  const { number, from, members, quorums } = configuration;
+  const each = members.map(
+    ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
+  );
+  return (
+    `configuration ${number}, which applies from slot ${from} on. Its quorums need ${quorumAnswersText(quorums)}, ` +
+    `and its members are ${formatList(each)}`
+  );
+}
+
+/** Cuts a long operation or result. */
+export const shortenedText = (text: string): string =>
+  text.length <= shownLengthMax ? text : `${text.slice(0, shownLengthMax)}... (${text.length} characters)`;
+
+/**
+ * Returns a hint that the user's state machine may not be deterministic. Built-in apps get no hint, since their results
+ * depend only on their commands.
+ */
+export const determinismHint = (app: AppName): string =>
+  app === 'custom'
+    ? '; your state machine is not deterministic: its apply function must depend only on the state and the command, ' +
+      'not on the clock, random numbers or files'
+    : '';

@@ -1,0 +1,84 @@
+/**
+ * The command `attach`: a second dashboard for a running cluster, or a dashboard for nodes that were started by hand.
+ */
+import type { Command } from 'commander';
+import { idsPerGroup } from '../paxos/groups.js';
+import type { Installation } from './basics/installation.js';
+import { wholeNumberParser } from './basics/option-parsers.js';
+import type { RunOptions } from './basics/run-options.js';
+import { exitWithUsageError } from './basics/say.js';
+
+const helpText = `
+Without an argument, the dashboard connects to your running cluster. If you have
+several, they are listed. To connect to a specific cluster, give the address
+that its dashboard shows.
+
+With --config, the dashboard shows the nodes that you started by hand with the
+same file. For a config.txt, these are replicas and their clients. For a
+paxos.conf, they are proposers, acceptors, learners and clients.
+
+You can start the nodes and the dashboard in any order. The nodes find the
+dashboard within a second or so, and keep running when you close it. With --key,
+nodes on other hosts can connect too, over TCP.
+
+General options that also apply:
+  --app <app>  with --config: the app that the replicas run (default: detected
+               from the replicas on this host, or chat if none is running)
+
+Examples:
+  paxos-tui attach
+  paxos-tui attach 'ws://127.0.0.1:40123/?view=...'
+  paxos-tui attach --config config.txt
+  paxos-tui attach --config hosts.txt --key cluster.key
+  paxos-tui attach --config paxos.conf
+  paxos-tui attach --config config.txt --json > trace.ndjson
+`;
+
+type AttachCommandOptions = {
+  readonly config?: string;
+  readonly key?: string;
+  readonly port?: number;
+  readonly f?: number;
+  readonly acceptors: number;
+};
+
+const appOf = ({ app }: RunOptions): Pick<RunOptions, 'app'> => (app === undefined ? {} : { app });
+
+export function addAttachCommand(
+  program: Command,
+  installation: Installation,
+  setExitCode: (code: number) => void,
+): void {
+  program
+    .command('attach')
+    .description('open a dashboard on a running cluster, or on nodes started by hand')
+    .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your running cluster)')
+    .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
+    .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')
+    .option('--port <number>', 'TCP port for nodes on other hosts (default: a free one)', wholeNumberParser(1, 65_535))
+    .option(
+      '--f <number>',
+      'number of failures that the cluster tolerates; use the number that you started the replicas with',
+      wholeNumberParser(0, 999_999),
+    )
+    .option(
+      '--acceptors <number>',
+      'with a paxos.conf: number of acceptors; use the number that you started the nodes with',
+      wholeNumberParser(1, idsPerGroup - 1),
+      3,
+    )
+    .addHelpText('after', helpText)
+    .action(async (url: string | undefined, { config, ...own }: AttachCommandOptions) => {
+      const options = program.opts<RunOptions>();
+      if (url !== undefined && config === undefined) {
+        setExitCode(await (await import('./run/attach.js')).attachToUrl(url, options, installation));
+      } else if (url === undefined && config !== undefined) {
+        const { attachToStandaloneCluster } = await import('./by-hand/attach-by-hand.js');
+        setExitCode(await attachToStandaloneCluster({ config, ...own, ...appOf(options) }, options, installation));
+      } else if (url === undefined) {
+        setExitCode(await (await import('./run/attach.js')).attachToOwnCluster(options, installation));
+      } else {
+        setExitCode(exitWithUsageError('give the address of a cluster or --config, not both'));
+      }
+    });
+}

@@ -1,0 +1,88 @@
+/**
+ * Ends the program on an unexpected error: restores the terminal, prints one sentence, and exits with the right code.
+ */
+import { isatty } from 'node:tty';
+import { exitCodes } from './exit-codes.js';
+import { signalExitCodes } from '../../schema/signal-codes.js';
+import { printNotice } from './say.js';
+import { errorReason } from '../../schema/system-reason.js';
+
+export function exitOnFatalError(): void {
+  terminalDescriptors = [0, 1, 2].filter(isatty);
+  process.on('uncaughtException', exitWithError);
+  process.on('unhandledRejection', exitWithError);
+  // Remembers the first error on standard output, since the stream does not keep it. During a run, a second listener
+  // handles the error: it shuts the run down and exits. Without that listener, we exit here.
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    stdoutError ??= error;
+    if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
+  });
+  // If the reader of stderr has exited, the program continues, since the requested output goes to stdout.
+  process.stderr.on('error', () => {});
+}
+
+/** The first error that occurred while writing to standard output. */
+let stdoutError: NodeJS.ErrnoException | null = null;
+
+/** The file descriptors among 0, 1 and 2 that were terminals at the start. */
+let terminalDescriptors: readonly number[] = [];
+
+const isTerminalGone = (): boolean => terminalDescriptors.some((descriptor) => !isatty(descriptor));
+
+/**
+ * Exits after an internal error. The error is printed by the last `exit` listener, after the dashboard has restored the
+ * terminal.
+ */
+export function exitWithError(error: unknown): never {
+  if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
+  const sentence = error instanceof Error ? error.message : String(error);
+  process.once('exit', () => {
+    printNotice(`internal error: ${sentence.replaceAll(/\s*\n\s*/g, ' ')}`);
+    if (process.env.PAXOS_TUI_STACK !== undefined && error instanceof Error) process.stderr.write(`${error.stack}\n`);
+  });
+  exitProcess(exitCodes.fatalError);
+}
+
+/**
+ * Exits with `code`. If the terminal is closed or closing, exits by SIGHUP instead, since Node would abort during a
+ * normal exit. All exit listeners run first.
+ */
+export function exitProcess(code: number): never {
+  process.once('exit', () => {
+    const isGoing = code === signalExitCodes.SIGHUP && terminalDescriptors.length > 0;
+    if (!isGoing && !isTerminalGone()) return;
+    process.removeAllListeners('SIGHUP');
+    process.kill(process.pid, 'SIGHUP');
+  });
+  process.exit(code);
+}
+
+/**
+ * Exits once all output is written, so that a slow reader of a pipe gets everything. If writing fails, as on a full
+ * disk, exits with `badInput` instead of `code`. A pipe closed by its reader does not count as a failure.
+ */
+export function exitAfterFlush(code: number): void {
+  const { stdout, stderr } = process;
+  // From here on, a signal ends the process at once. That is safe, since all runs have ended. It is needed because the
+  // flush below waits forever if the reader of the pipe has stopped reading.
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
+    process.on(signal, () => exitProcess(signalExitCodes[signal]));
+  }
+  const leave = (): void => {
+    if (stdoutError === null) exitProcess(code);
+    else exitOnOutputError(stdoutError, code);
+  };
+  // `setImmediate` waits for write errors, which reach the listeners only after the current tick.
+  stdout.write('', () => stderr.write('', () => setImmediate(leave)));
+}
+
+/**
+ * Exits after a write to standard output has failed. If the reader merely closed the pipe, the exit code is
+ * `codeUnread`. That happens, for example, in `paxos-tui presets | head -n 1`.
+ */
+export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
+  if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);
+  if (problem.code === 'EPIPE') exitProcess(codeUnread);
+  process.once('exit', () => printNotice(`standard output cannot be written (${errorReason(problem)})`));
+  exitProcess(exitCodes.badInput);
+}

@@ -1,0 +1,43 @@
+/** The paths of the program's own files, which lie beside its bundle. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { PresetsLocation } from '../../preset/load.js';
+
+export type Installation = PresetsLocation & {
+  readonly version: string;
+  /** The scenarios that come with the program. */
+  readonly scenariosFolder: string;
+  /** One scenario for each deliberately broken version of Paxos. */
+  readonly galleryFolder: string;
+  /** Questions of students, with their answers. */
+  readonly questionsFile: string;
+  readonly lecturesFolder: string;
+  /** Scripts that start the roles of the multicast course. */
+  readonly courseFolder: string;
+  readonly workerPath: string;
+  /** The program that relays multicast datagrams between the processes of a course submission. */
+  readonly relayPath: string;
+  readonly guardPath: string;
+  /** The web page into which exported runs are inserted. */
+  readonly pagePath: string;
+};
+
+/** Returns the paths. `codeUrl` is the URL of a file directly in src, or of a bundle in dist. */
+export function installationAt(codeUrl: string): Installation {
+  const pathOf = (relative: string) => fileURLToPath(new URL(relative, codeUrl));
+  const manifest: { readonly version: string } = JSON.parse(readFileSync(pathOf('../package.json'), 'utf8'));
+  return {
+    version: manifest.version,
+    presetsFolder: pathOf('../presets'),
+    scenariosFolder: pathOf('../scenarios'),
+    parsedPresetsFile: pathOf('./presets.json'),
+    galleryFolder: pathOf('../gallery'),
+    questionsFile: pathOf('../questions.txt'),
+    lecturesFolder: pathOf('../lectures'),
+    courseFolder: pathOf('../course'),
+    workerPath: pathOf('./worker.cjs'),
+    relayPath: pathOf('./relay.cjs'),
+    guardPath: pathOf('./guard.sh'),
+    pagePath: pathOf('./page.html'),
+  };
+}

@@ -1,0 +1,21 @@
+/** Parses `--quirk`, which names a deliberate bug in Paxos. A run with such a bug begins with a warning. */
+import { type BugName, bugNames } from '../../paxos/bugs.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import type { Preset } from '../../schema/preset.js';
+import { printNotice } from './say.js';
+
+export const findBug = (text: string): BugName | undefined => bugNames.find((known) => known === text);
+
+/** Converts names to bugs. If a name is unknown, returns an error message. */
+export function parseBugNames(names: readonly string[]): readonly BugName[] | string {
+  const stranger = names.find((name) => findBug(name) === undefined);
+  return stranger === undefined ? names.flatMap((name) => findBug(name) ?? []) : unknownBugText(stranger);
+}
+
+export const unknownBugText = (name: string): string =>
+  `there is no broken version "${name}"${didYouMean(name, bugNames) || '; run "paxos-tui gallery" for a list'}`;
+
+/** Warns that the following run is not correct Paxos. */
+export function reportBugs({ quirks = [] }: Pick<Preset, 'quirks'>): void {
+  if (quirks.length > 0) printNotice(`this Paxos is broken on purpose: ${quirks.join(', ')}`);
+}

@@ -1,0 +1,69 @@
+/** The options of the command line, as commander parses them. */
+import type { AppName } from '../../paxos/app.js';
+import { appSettings } from '../../preset/app-settings.js';
+import type { SentenceLevel } from '../../views/sentences/sentence.js';
+
+export type RunOptions = {
+  readonly headless?: true;
+  readonly json?: true;
+  /** Settings of the preset, in the form `key=value`. */
+  readonly set: readonly string[];
+  /** Whether to simulate the cluster in virtual time, without processes. */
+  readonly sim?: true;
+  readonly pace?: string;
+  readonly seed?: string;
+  readonly record?: string;
+  /** The state machine that the replicas run: built in, or loaded already from the user's file. */
+  readonly app?: AppName;
+  /** Set to `kernel` to let the kernel drop datagrams. By default, this program drops them itself. */
+  readonly netem?: string;
+  readonly logLevel: SentenceLevel;
+  readonly color: boolean;
+  /** Whether to use only ASCII. By default, the terminal and the locale decide. */
+  readonly ascii?: boolean;
+};
+
+/** The options if the command line contains none. */
+export const defaultOptions: RunOptions = { set: [], logLevel: 'info', color: true };
+
+/** Returns all settings for the preset. --pace and --seed win over --set, and --set wins over --app. */
+export function overridesOf({ set, pace, seed, app }: RunOptions): readonly string[] {
+  return [
+    ...appSettings(app),
+    ...set,
+    ...(pace === undefined ? [] : [`pace=${pace}`]),
+    ...(seed === undefined ? [] : [`seed=${seed}`]),
+  ];
+}
+
+/** The seed of a simulation if neither the command line nor the preset gives one. */
+export const defaultSeed = 1;
+
+/** The options that only `sim` has. */
+export type SimOptions = {
+  readonly seeds?: SeedRange;
+  readonly shard?: Shard;
+  /** The file that stores the results of --seeds. */
+  readonly report?: string;
+  /** The report files whose results are to be added up. */
+  readonly merge?: readonly string[];
+  readonly swarm?: true;
+  /** Whether to run a random walk (random steps, without a clock) instead of a timed run with random faults. */
+  readonly strokes?: true;
+  /** Whether to simulate a scaled-down version of the preset. Only for a replicated log. */
+  readonly small?: true;
+  readonly keepGoing?: true;
+  readonly cores?: number;
+  readonly repeatEvery?: number;
+  /** Whether to turn the run of a failing seed into a short scenario. */
+  readonly shrink?: true;
+  /** The file for the short scenario. */
+  readonly out?: string;
+  /** Names of broken versions of Paxos, as the user typed them. They have not been validated yet. */
+  readonly quirk?: readonly string[];
+};
+
+export type SeedRange = { readonly first: number; readonly last: number };
+
+/** One slice of the seed range: `--shard 2/4` is the second of four. `part` counts from 1. */
+export type Shard = { readonly part: number; readonly parts: number };

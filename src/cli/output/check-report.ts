@@ -1,0 +1,243 @@
+/** Formats the per-property results of `check` as JSON, as text or as a JUnit report. */
+import { type PropertyName, type Verdict, type Violation, propertySentencesOf } from '../../checker/verdict/verdict.js';
+import { escapeXml } from '../../recording/diagram/svg-element.js';
+import type { TraceLevel } from '../../schema/preset.js';
+import type { RunCost } from '../../schema/run-cost.js';
+import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
+import { batchWords } from '../../views/words/log-words.js';
+import { printable } from '../../views/words/printable.js';
+import { notCheckedReason, nothingCheckedText } from './verdict-lines.js';
+
+export type PropertyFinding = {
+  readonly property: PropertyName;
+  readonly state: Verdict['state'] | 'not checked';
+  /** One sentence about the property. */
+  readonly text: string;
+  readonly violations: readonly Violation[];
+};
+
+export type CheckReport = {
+  readonly file: string;
+  readonly preset: string;
+  readonly seed: number;
+  readonly state: Verdict['state'];
+  readonly records: number;
+  readonly nodes: number;
+  readonly trace: TraceLevel;
+  readonly cutShort: boolean;
+  /** The decided values of each decree. A decree with more than one value violates agreement. */
+  readonly decided: readonly { readonly decree: number; readonly values: readonly string[] }[];
+  readonly violationCount: number;
+  readonly unknown: readonly string[];
+  readonly properties: readonly PropertyFinding[];
+  /** Message counts and request latencies of the user's programs (`paxos-tui host`). Null for all other runs. */
+  readonly cost: RunCost | null;
+  /** Result of the replay. Null for hosted programs, whose steps cannot be repeated. */
+  readonly core: ReplayFinding | null;
+};
+
+/**
+ * Result of a replay, which feeds the recorded inputs to our Paxos code (the core) and compares the effects with the
+ * recorded ones. The verdict on the properties does not depend on this result.
+ */
+export type ReplayFinding = {
+  /**
+   * Whether the recording was written by this version of the core. If so, a version change cannot explain a difference
+   * in the replay.
+   */
+  readonly isSame: boolean;
+  readonly steps: number;
+  /**
+   * Number of steps that were not compared. These steps follow a gap in the records, so the state before them is
+   * unknown.
+   */
+  readonly skipped: number;
+  readonly difference: {
+    readonly node: string;
+    readonly incarnation: number;
+    readonly sequence: number;
+    readonly atMs: number;
+    readonly recorded: readonly string[];
+    /** The effects that our Paxos code returns in the replay. Null if it rejects the input as impossible. */
+    readonly now: readonly string[] | null;
+  } | null;
+};
+
+/** The text report lists at most this many decrees, since each is shown with its value, which may be long. */
+const decreesShownMax = 8;
+
+/**
+ * Whether the replay differs from the recording even though the same version of the core produced both. If so, the
+ * recording was edited, or the core is not deterministic.
+ */
+export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
+  core?.isSame === true && core.difference !== null;
+
+export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
+  const { checked, notChecked } = verdict;
+  // A property with no entry in `verdict.violations` gets this state. That list has a size limit, but the first
+  // violation of each property is always added. So a missing entry means that the checker found no violation.
+  const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
+  const words = propertySentencesOf([...checked, ...notChecked]);
+  const judged = checked.map((property): PropertyFinding => {
+    const violations = verdict.violations.filter((violation) => violation.property === property);
+    const state = violations.length > 0 ? 'violated' : stateOfOthers;
+    return { property, state, text: words[property], violations };
+  });
+  const others = notChecked.map(
+    (property): PropertyFinding => ({ property, state: 'not checked', text: words[property], violations: [] }),
+  );
+  return [...judged, ...others];
+}
+
+export function checkReportLines(report: CheckReport): readonly string[] {
+  const { file, preset, seed, records, nodes, cutShort, properties, unknown } = report;
+  const size = `${formatThousands(records)} records of ${formatQuantity(nodes, 'node')}`;
+  const width = Math.max(...properties.map(({ property }) => property.length));
+  return [
+    `${file}: ${preset}, seed ${seed}, ${size}${cutShort ? ', cut short' : ''}`,
+    ...(report.core === null ? [] : [decidedValuesText(report)]),
+    '',
+    ...properties.flatMap((finding) => propertyFindingLines(finding, width)),
+    ...(properties.some(({ state }) => state === 'not checked')
+      ? [`("unchecked" means that ${notCheckedReason})`]
+      : []),
+    '',
+    ...(report.core === null ? [] : [...replayFindingLines(report.core), '']),
+    ...unknown.map((reason) => `unknown: ${reason}`),
+    ...(report.state === 'violated' ? seeItLines(file) : []),
+    closingText(report),
+  ].map(printable);
+}
+
+/** Returns the commands that show the first violation. */
+function seeItLines(file: string): readonly string[] {
+  const page = `${file.replace(/^.*\//, '').replace(/\.\w+$/, '')}.html`;
+  return [
+    `see it here: paxos-tui ${shellQuoted(['replay', file, '--evidence'])}`,
+    `see it in a browser: paxos-tui ${shellQuoted(['export', file, '--as', 'html', '--out', page])}`,
+  ];
+}
+
+function propertyFindingLines(
+  { property, state, text, violations }: PropertyFinding,
+  width: number,
+): readonly string[] {
+  const name = property.padEnd(width);
+  if (state === 'holds') return [`holds     ${name}  ${text}`];
+  if (state === 'unknown') return [`unknown   ${name}  ${text}`];
+  if (state === 'not checked') return [`unchecked ${name}  ${text}`];
+  return violations.flatMap((violation) => [`VIOLATED  ${name}  ${violation.text}`, ...evidenceLines(violation)]);
+}
+
+function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFinding): readonly string[] {
+  const rest =
+    skipped === 0
+      ? ''
+      : `. It skipped ${formatQuantity(skipped, 'step')}, since a gap in the recording leaves a node's state unknown`;
+  if (difference === null) {
+    return [`replay: this version of paxos-tui reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
+  }
+  const { node, incarnation, sequence, atMs, recorded, now } = difference;
+  return [
+    `replay: the first difference from the recording is a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
+      `To find that step in the file, look for "incarnation":${incarnation} and "sequence":${sequence}. ` +
+      (isSame
+        ? coreMismatchText
+        : 'Another version of paxos-tui wrote the recording, which may explain the difference'),
+    ...recorded.map((line) => `  - ${line}`),
+    ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
+  ];
+}
+
+const coreMismatchText =
+  'The same version of paxos-tui wrote the recording, so the steps should match. ' +
+  'Either the file was edited, or the run is not reproducible';
+
+const evidenceLines = ({ evidence }: Violation): readonly string[] =>
+  evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);
+
+function decidedValuesText({ decided, properties, trace }: CheckReport): string {
+  if (trace !== 'steps') {
+    return `decided values are not listed: this recording has only trace=${trace}; record again with --set trace=steps`;
+  }
+  if (decided.length === 0) return 'nothing was decided';
+  const isOfLog = properties.some(({ property }) => property === 'total-order');
+  const words = (value: string): string => (isOfLog ? batchWords(value) : value);
+  const shown = decided
+    .slice(0, decreesShownMax)
+    .map(({ decree, values }) => `${decree} = ${values.map(words).join(' and ')}`);
+  const rest = decided.length - shown.length;
+  return `decided, by ${isOfLog ? 'slot' : 'decree'}: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+}
+
+function closingText({ state, violationCount, properties, core }: CheckReport): string {
+  if (state !== 'violated' && hasReplayMismatch(core)) {
+    return 'the recording cannot be trusted: replaying its inputs gives different steps';
+  }
+  if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
+  if (state === 'violated') return `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`;
+  return state === 'holds'
+    ? 'safety holds: no property was violated'
+    : 'safety is unknown: no violation was found, but the check is incomplete';
+}
+
+/**
+ * Formats a JUnit report with one test case for each property. A property whose verdict is unknown is reported as an
+ * error, so that it does not pass.
+ */
+export function checkReportJunit(
+  report: Pick<CheckReport, 'file' | 'properties' | 'unknown' | 'core'>,
+  command = 'check',
+  cost: RunCost | null = null,
+): string {
+  const { file, properties, unknown, core } = report;
+  const count = (state: PropertyFinding['state']): number =>
+    properties.filter((finding) => finding.state === state).length;
+  const others = hasReplayMismatch(core) ? [coreTestCase(core)] : [];
+  const tests = properties.length + others.length;
+  const totals = `tests="${tests}" failures="${count('violated')}" errors="${count('unknown') + others.length}"`;
+  const cases = [...properties.map((finding) => propertyTestCase(finding, unknown)), ...others];
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="paxos-tui ${command}" ${totals}>`,
+    `  <testsuite name="${escapeXml(file)}" ${totals} skipped="${count('not checked')}">`,
+    ...(cost === null ? [] : costProperties(cost)),
+    ...cases,
+    '  </testsuite>',
+    '</testsuites>',
+    '',
+  ].join('\n');
+}
+
+/** Formats each measured value, using the same name as the recording, such as `answers.medianMs`. */
+function costProperties({ messagesPerRequest, ...times }: RunCost): readonly string[] {
+  const figures = Object.entries(times).flatMap(([name, distribution]) =>
+    Object.entries(distribution ?? {}).map(([figure, ms]) => [`${name}.${figure}`, ms] as const),
+  );
+  const all = [['messagesPerRequest', messagesPerRequest] as const, ...figures];
+  const elements = all.map(([name, value]) => `      <property name="${name}" value="${value}"/>`);
+  return ['    <properties>', ...elements, '    </properties>'];
+}
+
+function coreTestCase(core: ReplayFinding): string {
+  const body = replayFindingLines(core)
+    .map((line) => escapeXml(line))
+    .join('\n');
+  const error = `<error message="${escapeXml(coreMismatchText)}" type="core">${body}</error>`;
+  return `    <testcase classname="paxos-tui" name="core">\n      ${error}\n    </testcase>`;
+}
+
+function propertyTestCase({ property, state, violations }: PropertyFinding, unknown: readonly string[]): string {
+  const opening = `    <testcase classname="paxos-tui" name="${property}"`;
+  if (state === 'holds') return `${opening}/>`;
+  if (state === 'not checked') return `${opening}><skipped/></testcase>`;
+  const isViolated = state === 'violated';
+  const element = isViolated ? 'failure' : 'error';
+  const message = escapeXml((isViolated ? violations[0]?.text : unknown[0]) ?? '');
+  const details = isViolated
+    ? violations.flatMap((violation) => [violation.text, ...evidenceLines(violation).map((line) => line.trim())])
+    : unknown;
+  const body = details.map((line) => escapeXml(line)).join('\n');
+  return `${opening}>\n      <${element} message="${message}" type="${state}">${body}</${element}>\n    </testcase>`;
+}

@@ -1,0 +1,82 @@
+/** Prints the log of a run: time, node and sentence, with a colour for each node. */
+import type { TraceRecord } from '../../schema/trace.js';
+import { isFirstOrLastRecord, ReorderBuffer } from '../../timeline/feed.js';
+import { createEventLog, type EventLogLine } from '../../views/sentences/event-log.js';
+import type { SentenceLevel } from '../../views/sentences/sentence.js';
+import { nodeColourSequence } from '../../views/cluster/node-colours.js';
+import { printable } from '../../views/words/printable.js';
+
+export type LogPrinter = {
+  print(records: readonly TraceRecord[]): void;
+  /** Prints the records that still wait for earlier ones. */
+  flush(): void;
+};
+
+const levelRanks: { readonly [level in SentenceLevel]: number } = { debug: 0, info: 1, warning: 2, error: 3 };
+const warningStyle = '31';
+/**
+ * Records are added to the event log in batches of this size, and the new lines are printed after each batch. The event
+ * log keeps only `linesMax` lines. That limit is much higher, so that no line is dropped before it is printed.
+ */
+const recordsPerBatch = 500;
+const linesMax = 10_000;
+
+export function createLogPrinter(options: {
+  readonly level: SentenceLevel;
+  readonly isColoured: boolean;
+  /**
+   * Whether the records come from a running cluster. Such records arrive out of order. So each record waits until all
+   * earlier ones have arrived, or until no record has arrived for a while.
+   */
+  readonly isLive: boolean;
+  write(text: string): void;
+}): LogPrinter {
+  const log = createEventLog(linesMax);
+  const reorder = new ReorderBuffer();
+  let nextId = 0;
+  let timer: NodeJS.Timeout | null = null;
+
+  const printNew = (): void => {
+    const firstNew = log.lines.findLastIndex(({ id }) => id < nextId) + 1;
+    const lines = log.lines.slice(firstNew).filter(({ level }) => levelRanks[level] >= levelRanks[options.level]);
+    nextId = (log.lines.at(-1)?.id ?? -1) + 1;
+    if (lines.length > 0) options.write(lines.map((line) => formatLogLine(line, options.isColoured)).join(''));
+  };
+  const fold = (everything: boolean): void => {
+    const records = reorder.takeReady(everything);
+    for (let from = 0; from < records.length; from += recordsPerBatch) {
+      for (const record of records.slice(from, from + recordsPerBatch)) log.fold(record);
+      printNew();
+    }
+  };
+  const flush = (): void => {
+    if (timer !== null) clearTimeout(timer);
+    timer = null;
+    fold(true);
+  };
+  return {
+    print: (records) => {
+      for (const record of records) {
+        reorder.add(record);
+        if (isFirstOrLastRecord(record)) fold(true);
+      }
+      fold(false);
+      if (!options.isLive) return;
+      if (timer === null) timer = setTimeout(flush, reorder.quietMs);
+      else timer.refresh();
+    },
+    flush,
+  };
+}
+
+function formatLogLine({ atMs, node, label, level, text }: EventLogLine, isColoured: boolean): string {
+  const paint = (shown: string, style: string) => (isColoured ? `\u001B[${style}m${shown}\u001B[39m` : shown);
+  const sentence = printable(text);
+  const shown = levelRanks[level] >= levelRanks.warning ? paint(sentence, warningStyle) : sentence;
+  const name = label.padStart(4);
+  const painted = node === null ? name : paint(name, nodeColourSequence(node, has256Colours()));
+  return `${(atMs / 1000).toFixed(3).padStart(8)} ${painted}  ${shown}\n`;
+}
+
+const has256Colours = (): boolean =>
+  /256color|direct/.test(process.env.TERM ?? '') || process.env.COLORTERM !== undefined;

@@ -1,0 +1,68 @@
+/**
+ * Writes the output files that the command line names. Paths are checked before a run starts, and incomplete files are
+ * reported.
+ */
+import { accessSync, constants, statSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { recordingLine } from '../../schema/released-names.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { writeWholeLines } from '../../schema/line-file.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { errorReason } from '../../schema/system-reason.js';
+import { exitWithUsageError, printNotice } from '../basics/say.js';
+
+/** Returns why `file` cannot be written, or null. An existing file is accepted, and replaced later. */
+export function whyNotWritable(option: string, file: string | undefined): string | null {
+  if (file === undefined) return null;
+  const folder = path.dirname(path.resolve(file));
+  const folderStats = statSync(folder, { throwIfNoEntry: false });
+  if (folderStats?.isDirectory() !== true) return `${option} ${file}: there is no folder ${folder}`;
+  const fileStats = statSync(file, { throwIfNoEntry: false });
+  if (fileStats !== undefined && !fileStats.isFile())
+    return `${option} needs a file, but "${file}" is a folder, a device, a pipe or a socket`;
+  try {
+    accessSync(folder, constants.W_OK);
+    if (fileStats !== undefined) accessSync(file, constants.W_OK);
+  } catch (error) {
+    return `${option} ${file}: ${errorReason(error)}`;
+  }
+  return null;
+}
+
+/** Writes the text to the `--out` file, or to standard output if no file is given. Returns the exit code. */
+export async function writeOutput(text: string, out: string | undefined): Promise<number> {
+  if (out === undefined) process.stdout.write(text);
+  else {
+    try {
+      await writeFile(out, text);
+    } catch (error) {
+      return exitWithUsageError(`--out ${out}: cannot be written (${errorReason(error)})`);
+    }
+  }
+  return exitCodes.success;
+}
+
+/**
+ * Returns the final exit code of a recorded run. If the recording has a `problem`, prints it and returns `badInput`
+ * instead of `code`. The exception is `propertyViolated`, which is never replaced.
+ */
+export function exitCodeWithRecording(problem: string | null, code: number): number {
+  if (problem === null) return code;
+  printNotice(problem);
+  return code === exitCodes.propertyViolated ? code : exitCodes.badInput;
+}
+
+/** Writes the records to `file`. Returns why the file is incomplete, or null. */
+export function writeRecording(file: string, records: readonly TraceRecord[]): string | null {
+  return writeWholeLines(file, { lines: recordingChunks(records), canOverwrite: true, mode: 0o666 });
+}
+
+/** Yields the records as lines, a thousand at a time. */
+export function* recordingChunks(records: readonly TraceRecord[]): Generator<string> {
+  const portion = 1_000;
+  for (let from = 0; from < records.length; from += portion) {
+    const lines = records.slice(from, from + portion).map((record) => `${recordingLine(record)}\n`);
+    yield lines.join('');
+  }
+}

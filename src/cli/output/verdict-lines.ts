@@ -1,0 +1,76 @@
+/** The verdict of a run, as lines of text and as an exit code. */
+import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
+import { printable } from '../../views/words/printable.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import type { RunOptions } from '../basics/run-options.js';
+import type { RunResult } from './watch.js';
+
+export function exitCodeOf(verdict: Verdict, { expectation }: RunResult): number {
+  if (verdict.state === 'violated') return exitCodes.propertyViolated;
+  if (expectation.state === 'unknown') return exitCodes.verdictUnknown;
+  if (expectation.state !== 'held') return exitCodes.notInTime;
+  return verdict.state === 'unknown' ? exitCodes.verdictUnknown : exitCodes.success;
+}
+
+/** Prints whether the expected outcome was reached, as soon as that is known. `printResult` repeats it at the end. */
+export function printExpectation({ expectation }: RunResult): void {
+  process.stdout.write(`${printable(expectationText(expectation))}\n`);
+}
+
+/** Prints the verdict after every record was checked. The verdict is the last output, so `tail` shows it. */
+export function printResult(verdict: Verdict, result: RunResult, seedText: string, options: RunOptions): void {
+  const { checked, notChecked } = verdict;
+  const safety = {
+    holds: checked.length === 0 ? nothingCheckedText : 'safety holds: no property was violated',
+    violated: `safety is VIOLATED: ${formatQuantity(verdict.violationCount, 'violation')}`,
+    unknown: `safety is unknown: ${verdict.unknown[0]}`,
+  }[verdict.state];
+  const violations = verdict.violations.flatMap(({ property, text, evidence }) => [
+    `${property}: ${text}`,
+    ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
+  ]);
+  const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
+  const reason = result.stuck === null ? [] : [`why: ${result.stuck}`];
+  printLines(
+    [
+      ...violations,
+      safety,
+      ...unchecked,
+      ...(verdict.limits ?? []),
+      ...(result.checks ?? []).map(courseCheckText),
+      // After a violation, it would be misleading to say that the expectation held. So we print only the expectation's
+      // description of what happened.
+      verdict.state === 'violated' && result.expectation.state === 'held'
+        ? result.expectation.text
+        : expectationText(result.expectation),
+      ...reason,
+      `seed ${seedText}`,
+    ],
+    options,
+  );
+}
+
+export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
+
+export const notCheckedReason = "the recording has too little detail, or the check does not support the replicas' app";
+
+/**
+ * Formats a check in the words of the course's own script, which knows only OK and Failed. An undecided check is shown
+ * as failed.
+ */
+function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
+  return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;
+}
+
+function expectationText({ state, text }: RunResult['expectation']): string {
+  if (state === 'unknown') return `the preset's expected outcome could not be checked: ${text}`;
+  return `the expectation ${state === 'held' ? 'held' : 'does not hold'}: ${text}`;
+}
+
+/** Prints lines on stdout, or on stderr if stdout is used for the trace. */
+export function printLines(lines: readonly string[], options: RunOptions): void {
+  const output = options.json === true ? process.stderr : process.stdout;
+  output.write(lines.map((line) => `${printable(line)}\n`).join(''));
+}

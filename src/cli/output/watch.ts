@@ -1,0 +1,165 @@
+/** Follows a session without a dashboard: prints its trace or its log, and checks it. */
+import {
+  createExpectation,
+  type ExpectationResult,
+  expectationOfTruncatedRun,
+  undecidedReason,
+} from '../../checker/expectation.js';
+import { createJudge } from '../../checker/judge.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { Preset } from '../../schema/preset.js';
+import { recordingLine } from '../../schema/released-names.js';
+import type { Session } from '../../schema/session.js';
+import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
+import type { ProcessRecord, TraceRecord } from '../../schema/trace.js';
+import { exitCodes } from '../basics/exit-codes.js';
+import { isColourWanted } from '../basics/output-mode.js';
+import { createLogPrinter, type LogPrinter } from './log-printer.js';
+import type { RunOptions } from '../basics/run-options.js';
+
+export type SessionWatch = {
+  verdict(): Verdict;
+  /**
+   * Returns the result so far. After the run has ended, returns the result from just before the shutdown.
+   * `elapsedMs` is the time since all nodes were ready; pass null to use the time of the latest record.
+   */
+  result(elapsedMs: number | null): RunResult;
+  /** Prints the records that still wait for earlier ones. */
+  flush(): void;
+  /** If a worker exited with an internal error, returns a sentence about it; otherwise null. */
+  fatalError(): string | null;
+  /** Whether the last record has arrived. */
+  isOver(): boolean;
+  /** Time of the latest record. */
+  lastRecordMs(): number;
+  /** Returns the preset; null before the first record. */
+  preset(): Preset | null;
+};
+
+export type RunResult = {
+  readonly expectation: ExpectationResult;
+  /** The reason why nothing is decided, or null. */
+  readonly stuck: string | null;
+  /** The university course's checks of the learners' output. Present only for atomic broadcast. */
+  readonly checks?: readonly LearnerOutputCheck[];
+};
+
+/** Facts about the session that its records do not contain. */
+export type WatchContext = {
+  /** Whether the process in this record exits only because the run ends. The log leaves out such exits. */
+  readonly isTeardown: (record: ProcessRecord) => boolean;
+  /** Whether the end of the recording is missing. This value is needed only after the last record. */
+  readonly isCutShort: boolean;
+  /**
+   * Whether the records come from a file. In a live run, the printer stops waiting for out-of-order records once no
+   * record has arrived for a while. With a file it keeps waiting, since a pause in reading proves nothing.
+   */
+  readonly isRecorded?: boolean;
+  /** Whether to print nothing. */
+  readonly isSilent?: boolean;
+};
+
+/** Prints and checks the records of a session. `onRecords` is called after each batch. */
+export function watchSession(
+  session: Pick<Session, 'subscribe'>,
+  options: RunOptions,
+  watchContext: WatchContext,
+  onRecords: (watch: SessionWatch) => void,
+): SessionWatch {
+  const judge = createJudge();
+  const expectation = createExpectation();
+  const { isTeardown, isSilent = false, isRecorded = false } = watchContext;
+  const printer = isSilent
+    ? silentPrinter
+    : options.json === true
+      ? tracePrinter
+      : createRunPrinter(options, !isRecorded);
+  let preset: Preset | null = null;
+  /** Address of the cluster. Null means a simulation, which has no shutdown phase. */
+  let url: string | null = null;
+  let ownFault: string | null = null;
+  let isOver = false;
+  let lastAtMs = 0;
+  let wasEnding = false;
+  let beforeEnd: RunResult | null = null;
+
+  const resultAt = (elapsedMs: number): RunResult => {
+    const state = expectation.state(elapsedMs);
+    return {
+      expectation: state,
+      stuck: undecidedReason(preset, state, judge.verdict().stuck),
+      checks: expectation.checks(),
+    };
+  };
+  const watch: SessionWatch = {
+    verdict: () => judge.verdict(),
+    result(elapsedMs) {
+      const last = resultAt(elapsedMs ?? lastAtMs);
+      if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
+      // The recording may end in the middle of the shutdown. If the expected outcome held before the shutdown, we
+      // report that result. Only a later failure in `inTime`, which ignores timeouts, overrides it.
+      const inTime = expectation.state(0);
+      const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
+      return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
+    },
+    flush: () => printer.flush(),
+    fatalError: () => ownFault,
+    isOver: () => isOver,
+    lastRecordMs: () => lastAtMs,
+    preset: () => preset,
+  };
+  session.subscribe((records) => {
+    for (const record of records) {
+      if (record.node === null && record.kind !== 'end') {
+        // Saves the result in `beforeEnd` before the shutdown takes nodes away. The shutdown is the last series of
+        // consecutive `ending` records of the supervisor. Earlier series come from a user who stopped nodes.
+        const isEnding = record.kind === 'process' && record.event.type === 'ending';
+        if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
+        wasEnding = isEnding;
+      }
+      if (record.kind === 'process') ownFault ??= fatalErrorIn(record);
+      judge.fold(record);
+      expectation.fold(record);
+      if (record.kind === 'run') ({ preset, url } = record);
+      isOver ||= record.kind === 'end';
+      lastAtMs = Math.max(lastAtMs, record.atMs);
+    }
+    const isWhole = options.json === true || options.logLevel === 'debug';
+    printer.print(isWhole ? records : records.filter((record) => !isRequestedExit(record) || !isTeardown(record)));
+    onRecords(watch);
+  });
+  return watch;
+}
+
+/**
+ * Chooses which result to report when nodes stop one after another. Normally the result saved at an earlier stop
+ * (`before`) wins, since more nodes were running then. The current result (`now`) wins if the expected outcome was
+ * reached in between, as can happen after a user stops a node.
+ */
+const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
+  before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
+
+/** Whether the record says that a node was asked to stop, or has exited on request. */
+const isRequestedExit = (record: TraceRecord): record is ProcessRecord =>
+  record.kind === 'process' &&
+  (record.event.type === 'ending' ||
+    (record.event.type === 'exited' && record.event.expected && record.event.crashPoint === null));
+
+function fatalErrorIn({ subject, event }: ProcessRecord): string | null {
+  if (event.type !== 'exited' || event.code !== exitCodes.fatalError) return null;
+  return `internal error in the process of node ${subject}: ${event.stderrTail}`;
+}
+
+function createRunPrinter(options: RunOptions, isLive: boolean): LogPrinter {
+  const isColoured = isColourWanted(options);
+  const write = (text: string) => process.stdout.write(text);
+  return createLogPrinter({ level: options.logLevel, isColoured, isLive, write });
+}
+
+const silentPrinter: LogPrinter = { print: () => {}, flush: () => {} };
+
+/** Prints the records as in a recording, one on each line. */
+const tracePrinter: LogPrinter = {
+  print: (records) => process.stdout.write(records.map((record) => `${recordingLine(record)}\n`).join('')),
+  flush: () => {},
+};

@@ -1,0 +1,128 @@
+/**
+ * Lectures. A lecture is a series of steps. Each step shows one moment of a simulated run, with a text about this
+ * moment. All runs are simulated completely before the lecture begins, so the lecture is the same on every machine.
+ */
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
+import { createMachine } from '../../paxos/machine.js';
+import { loadPreset } from '../../preset/load.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { seedRunners } from '../../sim/seeds/run-seed.js';
+import { replayScenario } from '../../sim/scenario/replay.js';
+import { endRecordOf } from '../../sim/scenario/verdict.js';
+import { findMoment, momentExamples } from '../../views/diagram/moments.js';
+import { formatList } from '../../views/words/words.js';
+import { replayBrokenVersion } from './broken-version.js';
+import type { Installation } from '../basics/installation.js';
+import { findBug } from '../basics/quirk-words.js';
+import { locateScenario, readScenarioText } from './shipped-scenarios.js';
+import { defaultSeed } from '../basics/run-options.js';
+
+export type Lecture = { readonly title: string; readonly steps: readonly LectureStep[] };
+
+export type LectureStep = {
+  readonly records: readonly TraceRecord[];
+  /** Number of the last event that the step shows. */
+  readonly event: number;
+  readonly text: string;
+};
+
+export type LectureResult =
+  { readonly ok: true; readonly lecture: Lecture } | { readonly ok: false; readonly reason: string };
+
+/** Loads a lecture: a shipped one by its name, or a file. */
+export async function readLecture(name: string, installation: Installation): Promise<LectureResult> {
+  const shipped = path.join(installation.lecturesFolder, `${name}.txt`);
+  const isShipped = /^[\w-]+$/.test(name) && existsSync(shipped);
+  const read = await readScenarioText(isShipped ? shipped : name);
+  if (read.ok) return playLecture(read.text, name, installation);
+  const names = (await readdir(installation.lecturesFolder)).map((file) => path.basename(file, '.txt'));
+  const hint = read.isAbsent ? `; the built-in lectures are ${formatList(names)}` : '';
+  return { ok: false, reason: `${name}: ${read.reason}${hint}` };
+}
+
+type Paragraph = { readonly line: number; readonly lines: readonly string[] };
+
+/** Parses a lecture and simulates its runs. `file` is the name for error messages. */
+async function playLecture(text: string, file: string, installation: Installation): Promise<LectureResult> {
+  const [, title = file] = /^#+ *(.*)$/m.exec(text) ?? [];
+  const steps: LectureStep[] = [];
+  let records: readonly TraceRecord[] | null = null;
+  for (const { line, lines } of paragraphsOf(text)) {
+    const refuse = (reason: string): LectureResult => ({ ok: false, reason: `${file}:${line}: ${reason}` });
+    const [first = '', ...others] = lines;
+    const [, run] = /^run +(.+)$/.exec(first) ?? [];
+    if (run !== undefined) {
+      const played = await playRun(run, others, title, installation);
+      if (typeof played === 'string') return refuse(played);
+      records = played;
+      continue;
+    }
+    const [, moment] = /^until +(.+)$/.exec(first) ?? [];
+    if (moment === undefined) return refuse(`expected a line such as "run duel" or "until 2.0s", found "${first}"`);
+    if (records === null) return refuse('expected "run PRESET" before the first step');
+    const last = steps.at(-1);
+    const event = findMoment(records, moment, last?.records === records ? last.event : 0);
+    if (event === null || event > records.length) {
+      return refuse(`cannot find "${moment}" in the rest of the run; after "until", write ${momentExamples}`);
+    }
+    steps.push({ records, event, text: others.join(' ') });
+  }
+  if (steps.length === 0)
+    return {
+      ok: false,
+      reason:
+        `${file}: the lecture has no steps; ` +
+        'begin each step with a line that says where to stop, such as "until 2.0s"',
+    };
+  return { ok: true, lecture: { title, steps } };
+}
+
+/** Splits the text into paragraphs. Lines with # are comments. */
+function paragraphsOf(text: string): readonly Paragraph[] {
+  const paragraphs: { readonly line: number; readonly lines: string[] }[] = [];
+  let isOpen = false;
+  for (const [index, raw] of text.split('\n').entries()) {
+    const line = raw.trim();
+    if (line.startsWith('#')) continue;
+    if (line !== '' && !isOpen) paragraphs.push({ line: index + 1, lines: [] });
+    isOpen = line !== '';
+    if (isOpen) paragraphs.at(-1)?.lines.push(line);
+  }
+  return paragraphs;
+}
+
+/** Simulates a preset, a scenario or a broken version. Returns its records, or why it cannot be simulated. */
+async function playRun(
+  name: string,
+  settings: readonly string[],
+  title: string,
+  installation: Installation,
+): Promise<readonly TraceRecord[] | string> {
+  const bug = findBug(name);
+  if (bug !== undefined) return (await replayBrokenVersion(bug, installation)).trace;
+  const { file, isShipped } = await locateScenario(name, installation.scenariosFolder);
+  if (isShipped || file.endsWith('.txt')) {
+    const read = await readScenarioText(file);
+    if (!read.ok) return `${file}: ${read.reason}`;
+    const replay = replayScenario(read.text, createMachine);
+    if (!replay.ok) return `${file}:${replay.line}: ${replay.reason}`;
+    // A scenario has no title of its own, so it gets the title of the lecture.
+    return [...replay.trace, endRecordOf(replay.trace)].map((record) =>
+      record.kind === 'run' ? { ...record, preset: { ...record.preset, name: 'lecture', title } } : record,
+    );
+  }
+  const overrides = settings.map((line) => line.replace(/: */, '='));
+  const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });
+  if (!loaded.ok) return loaded.reason;
+  const { preset } = loaded;
+  const records: TraceRecord[] = [];
+  const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs)) + afterLastFaultMs;
+  const onRecord = (record: TraceRecord): void => void records.push(record);
+  seedRunners.plain({ preset, seed: preset.seed, createMachine, onRecord, untilMs });
+  return records;
+}
+
+/** A run of a lecture continues for this time after its last planned fault, so that the cluster can recover. */
+const afterLastFaultMs = 5_000;

@@ -1,0 +1,246 @@
+/**
+ * Opens scenarios, questions and lectures in the dashboard: as a playground, where the user delivers each message, or
+ * as a recording with a step-by-step explanation (a guide).
+ */
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { createMachine } from '../../paxos/machine.js';
+import { recordedSession } from '../../recording/session.js';
+import type { BugName } from '../../paxos/bugs.js';
+import type { Playground, PlayState } from '../../schema/playground.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { brokenVersionOf } from '../../sim/gallery/broken-versions.js';
+import { createPlayground } from '../../sim/play/playground.js';
+import { commandSentence, type ScenarioScript } from '../../sim/play/script.js';
+import { playQuestion } from '../../sim/play/questions.js';
+import { withCurrentNamesInCommand } from '../../sim/scenario/selection.js';
+import { endRecordOf } from '../../sim/scenario/verdict.js';
+import type { OpenTargetResult } from '../../tui/runner.js';
+import type { HomeTarget } from '../../tui/state/menu.js';
+import type { Guide, GuideStep } from '../../tui/state/state.js';
+import { diagramNamesOf, turningPointWords } from '../../views/diagram/row-text.js';
+import { TurningPointFold } from '../../views/trace/turning-points.js';
+import { createEventLog } from '../../views/sentences/event-log.js';
+import { hasEffect } from '../../views/trace/step.js';
+import { formatQuantity } from '../../views/words/words.js';
+import type { Installation } from '../basics/installation.js';
+import { locateScenario } from './shipped-scenarios.js';
+import { readLecture } from './lecture.js';
+import { createFreePlayScript, isPlayable, loadScenarioScript, readQuestions } from './play-source.js';
+
+/** Opens a playground. `scenario` is null for free play. */
+export async function openPlayground(scenario: string | null, installation: Installation): Promise<OpenTargetResult> {
+  const source =
+    scenario === null ? createFreePlayScript({}) : await loadScenarioScript(scenario, installation.scenariosFolder);
+  if (!source.ok) return source;
+  if (source.script !== null) {
+    const { title, script } = source;
+    return { ok: true, playground: createPlayground({ title, script, createMachine }) };
+  }
+  const guide = { title: 'Step', steps: guideSteps(source.steps, source.trace), index: 0, isLecture: false };
+  return openRecords(source.trace, guide);
+}
+
+/** Opens a recording with step-by-step explanations. A violation is expected here, so it triggers no auto-save. */
+const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetResult => ({
+  ok: true,
+  session: recordedSession(trace.at(-1)?.kind === 'end' ? trace : [...trace, endRecordOf(trace)]),
+  onViolation: () => {},
+  guide,
+});
+
+/**
+ * Returns a guide step for each scenario command that caused events. The guide step shows the scenario comments that
+ * have not been shown yet, and then a sentence about the command.
+ */
+function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
+  const shown: GuideStep[] = [];
+  const outcomeOf = createOutcomeReader(trace);
+  let comment: readonly string[] = [];
+  let event = 0;
+  for (const step of steps) {
+    comment = [...comment, ...step.comment];
+    if (step.eventCount === event) continue;
+    const records = trace.slice(event, step.eventCount);
+    const command = withCurrentNamesInCommand(step.command);
+    const sentence = commandSentence(command, records, outcomeOf(event, step.eventCount));
+    event = step.eventCount;
+    shown.push({ text: [...comment, sentence].join(' '), event });
+    comment = [];
+  }
+  const closing = [...comment, ...closingComment].join(' ');
+  return closing === '' ? shown : [...shown, { text: closing, event }];
+}
+
+/**
+ * Returns a function that summarises the events from `first + 1` to `last`. The summary says who became leader and
+ * which values were chosen. If neither happened, the summary is the last line that these events added to the event log.
+ */
+function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
+  const turns = new TurningPointFold(Number.POSITIVE_INFINITY);
+  const log = createEventLog(Number.POSITIVE_INFINITY);
+  for (const record of trace) {
+    turns.fold(record);
+    log.fold(record);
+  }
+  const run = trace.find((record) => record.kind === 'run');
+  const names = run === undefined ? null : diagramNamesOf(run.preset.configuration);
+  return (first, last) => {
+    const isInside = ({ event }: { readonly event: number }): boolean => event > first && event <= last;
+    const changes = turns.turningPoints.filter(isInside).flatMap(({ change }) => {
+      if (change.type === 'presence' || names === null) return [];
+      return `${turningPointWords(change, names).replace(/^slot/, 'Slot')}.`;
+    });
+    if (changes.length > 0) return changes.join(' ');
+    const line = log.lines.findLast((each) => isInside(each) && each.level !== 'debug');
+    if (line === undefined) return null;
+    const record = trace[line.event - 1];
+    const isAnswer = record?.kind === 'step' && hasEffect(record, 'respond');
+    const verb = isAnswer ? 'is answered: ' : '';
+    return `${line.label} ${verb}${line.text}.`;
+  };
+}
+
+/**
+ * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. Each question has
+ * a list of Paxos rules. `withoutRule` picks the rule that the nodes break: 1 for the first, or 0 for none.
+ */
+export async function openQuestion(
+  { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
+  installation: Installation,
+): Promise<OpenTargetResult> {
+  const questions = await readQuestions(installation);
+  const question = questions[number - 1];
+  if (question === undefined)
+    return { ok: false, reason: `there is no question ${number}; run "paxos-tui ask" for a list` };
+  const { answer, rules } = question;
+  const rule = rules[Math.max(0, withoutRule - 1)];
+  if (rule === undefined)
+    return {
+      ok: false,
+      reason:
+        `the answer to question ${number} rests on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
+        `so there is no rule ${withoutRule} to break`,
+    };
+  const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
+  const scenario =
+    rule.scenario === null
+      ? galleryText
+      : await readFile((await locateScenario(rule.scenario, installation.scenariosFolder)).file, 'utf8');
+  const isBroken = withoutRule > 0;
+  const runs = playQuestion(scenario, rule.bug, galleryText, createMachine);
+  const { script, trace, setUpStepCount, openingStepCount } = isBroken ? runs.withoutRule : runs.withRule;
+  const isLast = withoutRule === rules.length;
+  const questionAt = (index: number) => ({
+    type: 'question' as const,
+    number: (questions.at(index % questions.length) ?? question).number,
+    withoutRule: 0,
+  });
+  const guide = {
+    title: isBroken ? 'Without the rule' : question.question,
+    isLecture: false,
+    neighbours: {
+      1: isLast ? questionAt(number) : { type: 'question' as const, number, withoutRule: withoutRule + 1 },
+      [-1]: isBroken ? questionAt(number - 1) : questionAt(number - 2),
+    },
+  };
+  const next = !isBroken
+    ? 'At the end, press ] to replay the run with one Paxos rule broken.'
+    : `Then press ] ${isLast ? 'for the next question' : 'to break another rule'}.`;
+  const where =
+    openingStepCount <= setUpStepCount
+      ? 'An example run begins below.'
+      : 'The run below is paused just before the key moment.';
+  const opening = isBroken
+    ? `${brokenVersionOf(rule.bug).sentence} Press Space until the run goes wrong. ${next}`
+    : `${answer} ${where} Press Space to step forward. ${next}`;
+  if (isPlayable(script)) {
+    const playground = createPlayground({ title: `Question ${number}`, script, createMachine });
+    while (playground.state().playedCommands.length < openingStepCount) playground.playNextStep();
+    return {
+      ok: true,
+      playground: isBroken ? withState(playground, hideEarlyVerdict) : playground,
+      guide: { ...guide, steps: [{ text: opening, event: null }], index: 0 },
+    };
+  }
+  const event = script.steps[openingStepCount - 1]?.eventCount ?? 1;
+  const steps = guideSteps(script, trace);
+  const before = steps.filter((step) => step.event !== null && step.event <= event);
+  const answerStep = { text: opening, event };
+  return openRecords(trace, {
+    ...guide,
+    steps: [...before, answerStep, ...steps.slice(before.length)],
+    index: before.length,
+    firstEvent: script.steps[setUpStepCount - 1]?.eventCount ?? 1,
+  });
+}
+
+/**
+ * Opens a lecture at step `index`, counted from 0. If the user goes to a step in another run of the lecture, that run
+ * is opened.
+ */
+export async function openLecture(name: string, index: number, installation: Installation): Promise<OpenTargetResult> {
+  const played = await readLecture(name, installation);
+  if (!played.ok) return played;
+  const { title, steps } = played.lecture;
+  const shown = steps[index];
+  if (shown === undefined) return { ok: false, reason: `${name} has ${steps.length} steps` };
+  const guide: Guide = {
+    title,
+    steps: steps.map(({ records, event, text }, at) => ({
+      text,
+      event,
+      ...(records === shown.records ? {} : { target: { type: 'lecture', file: name, step: at } as const }),
+    })),
+    index,
+    isLecture: true,
+  };
+  return openRecords(shown.records, guide);
+}
+
+/** Creates a playground in which `commands` are already played. If `hiddenBug` is given, all nodes have this bug. */
+export function createTourPlayground(commands: readonly string[], hiddenBug: BugName | null): Playground {
+  const [first = '', ...others] = commands;
+  const command = hiddenBug === null ? first : `${first} quirk=${hiddenBug}`;
+  const script = { steps: [{ command, comment: [], eventCount: 0 }], closingComment: [] };
+  const playground = createPlayground({ title: '', script, createMachine });
+  for (const command of others) {
+    const refusal = playground.playCommand(command);
+    if (refusal !== null) throw new Error(`${command}: ${refusal}`);
+  }
+  playground.markSaved();
+  if (hiddenBug !== null) return hideBug(playground, hiddenBug);
+  return first.includes(' quirk=') ? withState(playground, hideEarlyVerdict) : playground;
+}
+
+/**
+ * Hides the violation until two values are chosen, or the scenario is over. The checker reports the violation earlier,
+ * when a student cannot see any harm yet.
+ */
+const hideEarlyVerdict = (state: PlayState): PlayState =>
+  state.chosenValues.length > 1 || state.scenarioProgress?.nextCommand === null
+    ? state
+    : { ...state, verdict: { state: 'withheld', property: '', text: '' } };
+
+/** Hides explanations and property names, which would reveal the bug. */
+const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>
+  withState(playground, (state) => ({
+    ...hideEarlyVerdict(state),
+    hiddenBug,
+    playedCommands: state.playedCommands.map((page) => ({
+      ...page,
+      command: page.command.replace(/ quirk=\S+/, ''),
+      explanation: page.scenarioOutput,
+    })),
+  }));
+
+const withState = (playground: Playground, change: (state: PlayState) => PlayState): Playground => ({
+  state: () => change(playground.state()),
+  records: () => playground.records(),
+  playCommand: (command) => playground.playCommand(command),
+  playNextStep: () => playground.playNextStep(),
+  undo: (commands) => playground.undo(commands),
+  redo: () => playground.redo(),
+  scenarioText: () => playground.scenarioText(),
+  markSaved: () => playground.markSaved(),
+});

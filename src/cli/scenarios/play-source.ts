@@ -1,0 +1,115 @@
+/** Finds what `play` opens: a shipped scenario, a file, or a new cluster for free play. */
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { createMachine } from '../../paxos/machine.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { type ScenarioScript, parseScript } from '../../sim/play/script.js';
+import { parseQuestions, type Question } from '../../sim/play/questions.js';
+import { replayScenario } from '../../sim/scenario/replay.js';
+import { formatList } from '../../views/words/words.js';
+import type { Installation } from '../basics/installation.js';
+import { locateScenario, readScenarioText, unknownScenarioText } from './shipped-scenarios.js';
+
+export type PlayScriptResult =
+  | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
+  /**
+   * A scenario for a replicated log or a broadcast. The user can step through it, but cannot make their own moves.
+   * `text` lists each scenario command with its output.
+   */
+  | {
+      readonly ok: true;
+      readonly script: null;
+      readonly steps: ScenarioScript;
+      readonly trace: readonly TraceRecord[];
+      readonly text: string;
+    }
+  | { readonly ok: false; readonly reason: string };
+
+export type FreePlayOptions = {
+  readonly acceptors?: number;
+  readonly proposers?: number;
+  readonly names?: readonly string[];
+};
+
+const defaultNames = ['Amy', 'Ben', 'Cal', 'Dan', 'Eva', 'Fay', 'Gus', 'Hal', 'Ida', 'Jon', 'Kim', 'Leo'];
+const defaultAcceptors = 5;
+
+/**
+ * Creates the script for free play, in which nodes are named after people. A node can be both acceptor and proposer.
+ * For example, 5 acceptors and 2 proposers make five nodes: all are acceptors, and the first two are also proposers.
+ */
+export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOptions): PlayScriptResult {
+  const wanted = Math.max(acceptors ?? (names === undefined ? defaultAcceptors : 0), proposers ?? 0);
+  const friends = names ?? defaultNames.slice(0, wanted);
+  if (wanted > friends.length) {
+    const option = (acceptors ?? 0) >= (proposers ?? 0) ? `--acceptors ${acceptors}` : `--proposers ${proposers}`;
+    return {
+      ok: false,
+      reason: `${option}: --names has only ${friends.length} names; add more`,
+    };
+  }
+  const voters = names === undefined ? (acceptors ?? defaultAcceptors) : acceptors;
+  const seats = [
+    ...(voters === undefined || voters === friends.length ? [] : [`acceptors=${voters}`]),
+    ...(proposers === undefined || proposers === friends.length ? [] : [`proposers=${proposers}`]),
+  ];
+  const command = ['cluster', `friends=${friends.join(',')}`, ...seats].join(' ');
+  const script = replayAsScript(`${command}\n`);
+  if (!script.ok) return { ok: false, reason: `--names: ${script.reason}` };
+  return script.script === null ? script : { ok: true, title: 'play', script: script.script };
+}
+
+/**
+ * Loads a scenario: a shipped one by its name, or a file. A file with the name of a shipped scenario needs ./ in front.
+ */
+export async function loadScenarioScript(name: string, folder: string): Promise<PlayScriptResult> {
+  const { file, isShipped } = await locateScenario(name, folder);
+  const read = await readScenarioText(file);
+  if (!read.ok) {
+    const unknown = read.isAbsent ? await unknownScenarioText(name, folder) : null;
+    return { ok: false, reason: unknown ?? `${file}: ${read.reason}` };
+  }
+  const found = replayAsScript(read.text);
+  if (found.ok && found.script === null) return found;
+  if (found.ok) {
+    return { ok: true, title: isShipped ? `play ${name}` : `play ${path.basename(name)}`, script: found.script };
+  }
+  const place = `${file}${found.line === null ? '' : `:${found.line}`}`;
+  return { ok: false, reason: `${place}: ${found.reason}` };
+}
+
+type ParsedScript =
+  | { readonly ok: true; readonly script: ScenarioScript }
+  | Extract<PlayScriptResult, { script: null }>
+  | { readonly ok: false; readonly line: number | null; readonly reason: string };
+
+/** Replays the whole scenario before the user plays it, so that a mistake in the scenario is reported at once. */
+function replayAsScript(text: string): ParsedScript {
+  const replay = replayScenario(text, createMachine);
+  if (!replay.ok) return { ok: false, line: replay.line, reason: replay.reason };
+  if (replay.blocks.length === 0) {
+    const reason = 'has no commands; begin with "cluster friends=Amy,Ben,Cal"';
+    return { ok: false, line: null, reason };
+  }
+  const steps = parseScript(text, replay.blocks);
+  if (isPlayable(steps)) return { ok: true, script: steps };
+  return { ok: true, script: null, steps, trace: replay.trace, text: replay.text };
+}
+
+/** Whether a user can play the scenario by hand. This works for single decrees, but not for a log or a broadcast. */
+export const isPlayable = ({ steps }: ScenarioScript): boolean =>
+  !steps.some(({ command }) => /^cluster (?:.* )?(?:broadcast|replicas)\b/.test(command));
+
+/** Returns the given options as text: "--acceptors and --names". */
+export function givenOptionNames({ acceptors, proposers, names }: FreePlayOptions): string {
+  return formatList([
+    ...(acceptors === undefined ? [] : ['--acceptors']),
+    ...(proposers === undefined ? [] : ['--proposers']),
+    ...(names === undefined ? [] : ['--names']),
+  ]);
+}
+
+export const readQuestions = async ({
+  questionsFile,
+}: Pick<Installation, 'questionsFile'>): Promise<readonly Question[]> =>
+  parseQuestions(await readFile(questionsFile, 'utf8'));

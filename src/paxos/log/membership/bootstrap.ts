@@ -1,0 +1,432 @@
+/**
+ * Bootstrap: how a replica learns who the members are. The settings list the initial members. The one with the lowest
+ * id is the seed, which creates the first configuration. All other replicas send `join` until a member answers with the
+ * configurations. `join` only asks for information; it does not make the sender a member.
+ *
+ * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
+ * members had empty disks. It probes them in two rounds, and each must answer `bootstrap-empty` both times from the
+ * same disk. A disk never becomes empty again, so all disks were empty between the two rounds.
+ *
+ * Special cases:
+ * - The seed ignores answers to probes that it sent before a restart.
+ * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
+ * - Any message that only members send proves that a cluster exists.
+ * - If the seed is the only initial member, replicas that joined later may still have the log. The settings list them
+ *   as `joiners`. The seed asks them twice, and bootstraps only if none of them answers.
+ *
+ * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
+ * from a replica, and a `handle...` function for each bootstrap message and timer. Once a result contains
+ * configurations, the replica starts its work with them.
+ */
+import { logTimerWaits } from '../timing.js';
+import type { NodeId, Slot } from '../../ballot.js';
+import { type Effect, persist, send, setTimer } from '../../effect.js';
+import type { Bugs } from '../../bugs.js';
+import type { MemberConfiguration } from '../../members.js';
+import type { LogMessage } from '../../message.js';
+import { type LogSettings, replicasOf } from '../../log-settings.js';
+import { memberOf } from './membership.js';
+import { ignoreMessage, type Replica } from '../state.js';
+
+/** A round of probes: the seed asks all other initial members whether they already know the membership. */
+type BootstrapProbe = {
+  /** A random number that is new each time this node starts. */
+  readonly startNonce: number;
+  readonly round: number;
+  /** The disk id of each node that has answered `bootstrap-empty` in this round. */
+  readonly emptyDiskByNode: Map<NodeId, string>;
+  /** The replies of the previous round. */
+  readonly previousEmptyDiskByNode: ReadonlyMap<NodeId, string> | null;
+};
+
+export type Bootstrap = {
+  readonly self: NodeId;
+  readonly logSettings: LogSettings;
+  readonly bugs: Bugs;
+  /** The disk id of this replica; null before the first input. */
+  ownDiskId: string | null;
+  /** Whether this node is the seed (the initial member with the lowest id) and knows of no existing cluster. */
+  mayBootstrap: boolean;
+  /** The latest known disks of other replicas. `members add N` uses these disks. */
+  readonly diskByNode: Map<NodeId, string>;
+  probe: BootstrapProbe;
+};
+
+export type BootstrapResult = {
+  readonly effects: Effect[];
+  /** The configurations that this node has just learned, or null. One of the `effects` persists them. */
+  readonly configurations: readonly MemberConfiguration[] | null;
+};
+
+/** The content of a `join-reply`. */
+type KnownMembers = { readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
+
+export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bugs): Bootstrap {
+  const probe = { startNonce: 0, round: 1, emptyDiskByNode: new Map(), previousEmptyDiskByNode: null };
+  return { self, logSettings, bugs, ownDiskId: null, mayBootstrap: false, diskByNode: new Map(), probe };
+}
+
+/**
+ * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`. The
+ * seed node, which is to create the cluster, sends `join` too, because a cluster may exist already. If the settings
+ * list no other replica, the seed sends nothing.
+ *
+ * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
+ * cluster, so it behaves like any joining node.
+ */
+export function startBootstrap(
+  bootstrap: Bootstrap,
+  boot: { readonly disk: string; readonly canVote: boolean; readonly session: number; readonly hasMembers: boolean },
+): BootstrapResult {
+  const { self, logSettings, bugs } = bootstrap;
+  bootstrap.ownDiskId = boot.disk;
+  bootstrap.mayBootstrap = logSettings.members[0] === self && (boot.canVote || bugs.has('founds-twice'));
+  bootstrap.probe = { startNonce: boot.session, round: 1, emptyDiskByNode: new Map(), previousEmptyDiskByNode: null };
+  if (boot.hasMembers) return emptyBootstrapResult();
+  if (bootstrap.mayBootstrap && logSettings.members.length === 1) {
+    if (logSettings.joiners.length === 0) return bootstrapCluster(bootstrap, bootstrap.diskByNode);
+    return { effects: sendJoin(bootstrap, 0), configurations: null };
+  }
+  return { effects: [reportBlocked(bootstrap), ...sendJoin(bootstrap, 0)], configurations: null };
+}
+
+/** Handles a node's request to join. `known` is null if this replica does not know the members yet. */
+export const handleJoin = (bootstrap: Bootstrap, from: NodeId, known: KnownMembers | null): Effect[] =>
+  known === null ? sendProbe(bootstrap, [from]) : sendJoinReply(from, known);
+
+/**
+ * Answers the node that wants to create the cluster: with `join-reply` if this replica knows the members, otherwise
+ * with `bootstrap-empty`.
+ */
+export function handleBootstrapProbe(
+  from: NodeId,
+  { start, round }: LogMessage & { readonly type: 'bootstrap-probe' },
+  known: KnownMembers | null,
+): Effect[] {
+  return known === null ? [send([from], { type: 'bootstrap-empty', start, round })] : sendJoinReply(from, known);
+}
+
+/**
+ * Handles the reply "my disk is empty" to the current round of probes. Creates the first configuration once all other
+ * initial members have sent this reply in two consecutive rounds, each with an unchanged disk id.
+ */
+export function handleBootstrapEmpty(
+  bootstrap: Bootstrap,
+  from: NodeId,
+  disk: string,
+  { start: startNonce, round }: LogMessage & { readonly type: 'bootstrap-empty' },
+): BootstrapResult {
+  const { mayBootstrap, probe } = bootstrap;
+  if (!mayBootstrap || startNonce !== probe.startNonce || round !== probe.round) return emptyBootstrapResult();
+  const isNews = probe.emptyDiskByNode.get(from) !== disk;
+  probe.emptyDiskByNode.set(from, disk);
+  if (membersWithoutReply(bootstrap).length > 0) {
+    const isFirst = probe.previousEmptyDiskByNode === null;
+    return { effects: isNews && isFirst ? [reportBlocked(bootstrap)] : [], configurations: null };
+  }
+  const { emptyDiskByNode, previousEmptyDiskByNode } = probe;
+  if (
+    previousEmptyDiskByNode !== null &&
+    [...emptyDiskByNode].every(([node, memberDisk]) => previousEmptyDiskByNode.get(node) === memberDisk)
+  )
+    return bootstrapCluster(bootstrap, emptyDiskByNode);
+  bootstrap.probe = {
+    startNonce,
+    round: round + 1,
+    emptyDiskByNode: new Map(),
+    previousEmptyDiskByNode: emptyDiskByNode,
+  };
+  return { effects: sendProbe(bootstrap, membersWithoutReply(bootstrap)), configurations: null };
+}
+
+/** Adopts the members that another replica reports. Call it only while this replica does not know the members. */
+export function handleJoinReply(configurations: readonly MemberConfiguration[]): BootstrapResult {
+  if (configurations.length === 0) return emptyBootstrapResult();
+  return { effects: adoptMembers(configurations), configurations };
+}
+
+/** Asks for the member list again. Call it only while this replica does not know the members. */
+export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly attempt: number }): BootstrapResult {
+  const { mayBootstrap, logSettings, probe } = bootstrap;
+  if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
+    return bootstrapCluster(bootstrap, bootstrap.diskByNode);
+  // The seed is stuck if its first round of probes is complete, but the second round still lacks an answer.
+  const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
+  const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
+  return { effects, configurations: null };
+}
+
+/** Message types that a replica may send before it knows the members. They do not prove that a cluster exists. */
+const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
+  'join',
+  'bootstrap-probe',
+  'bootstrap-empty',
+  'pre-vote-reply',
+  'decisions',
+] as const);
+
+/**
+ * Records the sender's disk id. If the message is of a type that only members send, a cluster exists already, and this
+ * node gives up creating one.
+ */
+export function observeReplicaMessage(
+  bootstrap: Bootstrap,
+  from: NodeId,
+  disk: string,
+  type: LogMessage['type'],
+  hasMembers: boolean,
+): BootstrapResult {
+  if (bootstrap.diskByNode.get(from) !== disk) bootstrap.diskByNode.set(from, disk);
+  if (hasMembers || !bootstrap.mayBootstrap) return emptyBootstrapResult();
+  if (bootstrap.bugs.has('founds-twice')) return bootstrapWithoutProbe(bootstrap);
+  if (joiningNodeMessageTypes.has(type)) return emptyBootstrapResult();
+  bootstrap.mayBootstrap = false;
+  return { effects: [reportBlocked(bootstrap)], configurations: null };
+}
+
+/** Returns the other initial members that have not answered in this round. */
+const membersWithoutReply = ({ self, logSettings, probe }: Bootstrap): NodeId[] =>
+  logSettings.members.filter((member) => member !== self && !probe.emptyDiskByNode.has(member));
+
+/** Creates the cluster as soon as each initial member has sent any message. Only the bug `founds-twice` does this. */
+function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
+  const { self, logSettings, mayBootstrap, diskByNode } = bootstrap;
+  const isComplete = logSettings.members.every((member) => member === self || diskByNode.has(member));
+  return mayBootstrap && isComplete ? bootstrapCluster(bootstrap, diskByNode) : emptyBootstrapResult();
+}
+
+/**
+ * Creates the first configuration. It becomes durable before any reply contains it, so this node never creates a
+ * different one after a restart.
+ */
+function bootstrapCluster(
+  { self, logSettings, ownDiskId, diskByNode }: Bootstrap,
+  diskByMember: ReadonlyMap<NodeId, string>,
+): BootstrapResult {
+  const members = logSettings.members.map((node) => {
+    const memberDisk = node === self ? ownDiskId : diskByMember.get(node);
+    if (memberDisk === undefined || memberDisk === null)
+      throw new Error(`founds a cluster without the disk of ${node}`);
+    return { node, seat: node, disk: memberDisk };
+  });
+  const configurations = [{ number: 0, from: 0 as Slot, members, quorums: logSettings.quorums }];
+  const others = [...diskByNode.keys()].filter((node) => node !== self).sort((a, b) => a - b);
+  const effects = [
+    ...adoptMembers(configurations),
+    ...(others.length === 0 ? [] : [send(others, { type: 'join-reply', applied: 0 as Slot, configurations })]),
+  ];
+  return { effects, configurations };
+}
+
+/**
+ * Replies with the members. Sends nothing if this replica is itself a joining node that waits for a snapshot, because
+ * it knows no configurations yet.
+ */
+const sendJoinReply = (to: NodeId, { applied, configurations }: KnownMembers): Effect[] =>
+  configurations.length === 0 ? [] : [send([to], { type: 'join-reply', applied, configurations })];
+
+function adoptMembers(configurations: readonly MemberConfiguration[]): Effect[] {
+  return [
+    persist({ type: 'log-members', configurations }),
+    ...configurations.map((configuration): Effect => ({ type: 'configured', configuration })),
+  ];
+}
+
+function sendJoin(bootstrap: Bootstrap, attempt: number): Effect[] {
+  const { self, logSettings } = bootstrap;
+  const others = replicasOf(logSettings).filter((node) => node !== self);
+  return [
+    send(others, { type: 'join' }),
+    ...sendProbe(bootstrap, membersWithoutReply(bootstrap)),
+    setTimer({ type: 'join-resend', attempt }, logTimerWaits.joinResend, attempt),
+  ];
+}
+
+/** Sends a probe to those of the given nodes that have not answered in this round. */
+function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
+  const { startNonce, round } = bootstrap.probe;
+  const asked = membersWithoutReply(bootstrap).filter((node) => nodes.includes(node));
+  return bootstrap.mayBootstrap && asked.length > 0
+    ? [send(asked, { type: 'bootstrap-probe', start: startNonce, round })]
+    : [];
+}
+
+/**
+ * Returns a `blocked` effect that lists the nodes that we wait for. On the seed (the node that creates the cluster),
+ * these are the initial members that have not answered. On other nodes the list has only the seed, although an answer
+ * from any member will do.
+ */
+export function reportBlocked(bootstrap: Bootstrap): Effect {
+  const { self, logSettings, mayBootstrap } = bootstrap;
+  const others = [...logSettings.members, ...logSettings.joiners].filter((node) => node !== self);
+  return { type: 'blocked', nodes: mayBootstrap ? membersWithoutReply(bootstrap) : others.slice(0, 1) };
+}
+
+const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
+
+// Log identity: telling two logs of the same cluster apart. This matters only if users start the nodes by hand, without
+// a supervisor. Suppose that all initial members lose their disks. They bootstrap a new log with the same cluster id.
+// Meanwhile, other replicas may still be running the old log.
+//
+// A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
+// it in its `join-reply`. A peer's ballots, promises, votes and decisions are ignored until its `join-reply` shows the
+// same log. A membership check is not enough: a client may have added a replica of the old log to the new log.
+
+/** The reason shown to users when messages are ignored because their sender has a different log. */
+export const differentLogReason = 'the log of another run of this cluster';
+
+/**
+ * Message types that are ignored unless the sender has the same log identity. The other types must get through, because
+ * they are needed to compare logs.
+ */
+const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
+  'slot-prepare',
+  'slot-promise',
+  'slot-accept',
+  'slot-accepted',
+  'slot-rejected',
+  'heartbeat',
+  'replica-status',
+  'decisions',
+  'snapshot',
+] as const);
+
+/**
+ * Whether this replica may handle the message. Most messages are ignored unless the sender is known to have the same
+ * log. An unknown sender is asked about its log with `join`. Ignoring its message is harmless, since it will be resent.
+ */
+export function isFromSameLog(
+  { snapshots, bugs, membership, self }: Replica,
+  from: NodeId,
+  disk: string,
+  { type }: LogMessage,
+  effects: Effect[],
+): boolean {
+  const { sameLogByDisk } = snapshots;
+  if (sameLogByDisk === null || from === self || !typesRequiringSameLog.has(type) || bugs.has('believes-any-run'))
+    return true;
+  const isOurs = sameLogByDisk.get(disk) ?? null;
+  if (isOurs === null && membership !== null) {
+    sameLogByDisk.set(disk, isOurs);
+    effects.push(send([from], { type: 'join' }));
+  }
+  return isOurs === true;
+}
+
+/**
+ * Sends `join` to all other replicas, to find out which of them have the same log as we do. Called as soon as we know
+ * the members, so that the replies can arrive before our first campaign.
+ */
+export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
+  const others = replicas.filter((node) => node !== self);
+  if (snapshots.sameLogByDisk !== null && others.length > 0) effects.push(send(others, { type: 'join' }));
+}
+
+/**
+ * Finds out whether the sender of a `join-reply` has the same log, by comparing configurations. This replica may have
+ * ignored the sender's messages until now. If so, and if the log is the same, it asks the sender for decisions.
+ */
+export function handleLogIdentity(
+  replica: Replica,
+  from: NodeId,
+  disk: string,
+  theirConfigurations: readonly MemberConfiguration[],
+  effects: Effect[],
+): void {
+  const { snapshots, learner, membership } = replica;
+  const { sameLogByDisk, initialConfiguration } = snapshots;
+  if (sameLogByDisk === null || membership === null || (sameLogByDisk.get(disk) ?? null) !== null) return;
+  const wasAsked = sameLogByDisk.has(disk);
+  const isOurs = isSameLog(
+    initialConfiguration === null ? membership.configurations : [initialConfiguration, ...membership.configurations],
+    theirConfigurations,
+  );
+  sameLogByDisk.set(disk, isOurs);
+  if (isOurs === false) ignoreMessage(effects, from, differentLogReason);
+  if (isOurs !== true) return;
+  recordInitialConfiguration(replica, theirConfigurations);
+  if (wasAsked) effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
+}
+
+/**
+ * Whether a peer has the same log as we do, or null if we cannot tell. In the same log, configurations with the same
+ * number have the same members.
+ *
+ * The two lists may have no number in common, because a disk of version 0.1.0 may lack the earliest configurations. If
+ * the peer's configurations are all later than ours, we trust the peer and return true. Otherwise we return null: a
+ * peer that is behind has nothing to teach us.
+ */
+function isSameLog(
+  own: readonly MemberConfiguration[],
+  theirConfigurations: readonly MemberConfiguration[],
+): boolean | null {
+  let isAhead = theirConfigurations.length > 0;
+  let isAlike: boolean | null = null;
+  for (const theirs of theirConfigurations) {
+    for (const ours of own) {
+      if (theirs.number === ours.number) isAlike = isAlike !== false && hasSameMembers(ours, theirs);
+      else if (theirs.number < ours.number) isAhead = false;
+    }
+  }
+  return isAlike ?? (isAhead ? true : null);
+}
+
+const hasSameMembers = (a: MemberConfiguration, b: MemberConfiguration): boolean =>
+  a.members.length === b.members.length && a.members.every(({ node, disk }) => memberOf(b, node, disk) !== null);
+
+export function recordInitialConfiguration(
+  { snapshots }: Replica,
+  configurations: readonly MemberConfiguration[],
+): void {
+  snapshots.initialConfiguration ??= configurations.find(({ number }) => number === 0) ?? null;
+}
+
+/**
+ * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list always includes
+ * configuration 0, which identifies the log.
+ */
+export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
+  const { sameLogByDisk, initialConfiguration } = snapshots;
+  if (membership === null) return null;
+  const { configurations } = membership;
+  const isTold = sameLogByDisk === null || initialConfiguration === null || configurations[0]?.number === 0;
+  return isTold ? configurations : [initialConfiguration, ...configurations];
+}
+
+/**
+ * Whether this replica may take its first list of members from this reply.
+ *
+ * An initial member that was started by hand trusts only replies from current or former members.
+ * Otherwise, a leftover non-voting replica could draw it into an old log whose initial members have all lost their
+ * disks. It must bootstrap a new log instead.
+ */
+export function mayAcceptJoinReply(
+  { snapshots, logSettings, self }: Replica,
+  from: NodeId,
+  disk: string,
+  theirConfigurations: readonly MemberConfiguration[],
+  effects: Effect[],
+): boolean {
+  const { sameLogByDisk } = snapshots;
+  if (sameLogByDisk === null || !logSettings.members.includes(self)) return true;
+  if (
+    theirConfigurations.length === 0 ||
+    theirConfigurations.some((configuration) => memberOf(configuration, from, disk) !== null)
+  )
+    return true;
+  if (sameLogByDisk.has(disk)) return false;
+  sameLogByDisk.set(disk, null);
+  const remedy = 'start a member, or stop all replicas to begin a new log';
+  ignoreMessage(effects, self, `replica ${from} is not a member, so it cannot admit this replica: ${remedy}`);
+  return false;
+}
+
+/**
+ * Returns the disk ids that `members add` may use. Replicas that belong to a different log are left out, because they
+ * would never vote in this one. This replica's own disk is included, because a removed leader may be added again.
+ */
+export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
+  const { sameLogByDisk } = replica.snapshots;
+  const others = [...disks].filter(([, disk]) => sameLogByDisk?.get(disk) !== false);
+  return new Map([...others, [replica.self, replica.ownDiskId]]);
+}

@@ -1,0 +1,232 @@
+/**
+ * Decides when a leader proposes a membership change, and when it answers the client.
+ *
+ * Proposing: once a change takes effect, only the new members vote. If too few of them are running, the cluster can
+ * never decide again, not even to undo the change. So the leader first needs heartbeat replies from enough new members
+ * to form a phase-1 and a phase-2 quorum.
+ *
+ * The leader first waits until a slot is free for the change, and counts only replies to heartbeats sent from then on.
+ * Older replies may be stale, for example if the leader's process was paused. If too few members reply, the leader
+ * drops the change and lists the silent members in a `blocked` effect. The client then resends its request.
+ */
+import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
+import type { Effect } from '../../effect.js';
+import { type Command, commandsOf, formatCommand } from '../../command.js';
+import type { Member, MemberConfiguration } from '../../members.js';
+import { wasExecuted, addAnswer, type AnswersBySession, sendAnswers } from '../state-machine.js';
+import {
+  configurationAfterChange,
+  firstSlotOfChange,
+  newestConfiguration,
+  isMembersOperation,
+  nodesRemovedBy,
+} from './membership.js';
+import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
+
+/** Number of heartbeats that a member may leave unanswered and still count as active. */
+const missedHeartbeatsMax = 4;
+
+/**
+ * Number of heartbeats that a member may miss while a change waits for its reply. This limit is higher than
+ * `missedHeartbeatsMax`, because heavy loss or a slow disk causes long pauses between replies. With the lower limit,
+ * the leader would keep dropping the change before a distant member's reply arrived.
+ *
+ * Exception: if only one slot may be in flight (`window` is 1), the waiting change blocks all other commands. The lower
+ * limit then applies, to keep that wait short.
+ */
+const missedHeartbeatsMaxInChange = 20;
+
+/**
+ * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. Clears
+ * `pendingChange`, unless the change is still waiting for heartbeat replies.
+ */
+export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
+  const { membership, learner } = replica;
+  const { pendingChange } = leader;
+  if (pendingChange === null) return null;
+  const { command } = pendingChange;
+  leader.pendingChange = null;
+  // Another copy of the command may have been executed in the meantime.
+  if (wasExecuted(learner.executor, command)) return null;
+  const { heartbeatNonce } = pendingChange;
+  const after = membership === null ? null : configurationAfterChange(membership, command.operation);
+  const hasAnswered = (member: Member): boolean =>
+    (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
+    missedHeartbeats(leader, member) <= missedHeartbeatsMax;
+  const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
+  // Only one change may be in progress, or the second could depend on members that the first removes. The check is
+  // slow, as it visits every slot in flight. So it runs only before the wait for heartbeat replies, and again after it.
+  if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
+  // An invalid change is proposed, too, because its result in the log tells the client the reason.
+  if (after === null) return formatCommand(command);
+  const missedMax =
+    heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
+  if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
+  if (isReady) return formatCommand(command);
+  leader.pendingChange = { command, heartbeatNonce: heartbeatNonce ?? leader.nonce + 1 };
+  return null;
+}
+
+/**
+ * Postpones the pending change, because no slot is free for it. The change will need fresh heartbeat replies, since the
+ * new members may be down by the time a slot is free.
+ */
+export function deferChange(leader: Leader): void {
+  if (leader.pendingChange !== null)
+    leader.pendingChange = { command: leader.pendingChange.command, heartbeatNonce: null };
+}
+
+/**
+ * Whether the new members that still reply are too few for a phase-1 or phase-2 quorum. A member counts as silent
+ * once it has missed more than `missedMax` heartbeats. This margin allows for late replies from distant members.
+ */
+function lacksActiveMembers(
+  leader: Leader,
+  after: MemberConfiguration,
+  { operation }: Command,
+  missedMax: number,
+  effects: Effect[],
+): boolean {
+  const silent = membersMissingForQuorum(after, (member) => missedHeartbeats(leader, member) <= missedMax);
+  const report = silent.length === 0 ? '' : `${silent.join()};${operation}`;
+  if (report !== leader.lastInactiveMembersReport) {
+    leader.lastInactiveMembersReport = report;
+    effects.push({ type: 'blocked', nodes: silent, change: operation });
+  }
+  return silent.length > 0;
+}
+
+/**
+ * Returns how many heartbeats the leader has sent since it received this member's last reply. It counts only periodic
+ * heartbeats, not extra ones such as those for reads.
+ */
+const missedHeartbeats = (leader: Leader, member: Member): number =>
+  leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
+
+/**
+ * Returns the latest status of this member, or undefined if no replica with this node and disk has replied. That also
+ * happens if a user mistyped the disk id.
+ */
+function followerOf({ followers }: Leader, { node, disk }: Member) {
+  const follower = followers.get(disk);
+  return follower?.node === node ? follower : undefined;
+}
+
+/**
+ * Whether an earlier membership change is still in progress. That means one of two things:
+ * - The change is proposed but not applied.
+ * - A promise reported the change, and this leader has yet to propose it again.
+ */
+function hasChangeInProgress(
+  { learner }: Replica,
+  { commanders, nextSlot }: Leader,
+  { highestAccepted }: Scout,
+): boolean {
+  const isChange = ({ value }: { readonly value: string }): boolean =>
+    commandsOf(value)?.some(({ operation }) => isMembersOperation(operation)) === true;
+  if ([...commanders.values()].some(isChange)) return true;
+  // The change may also be decided but not applied, because an earlier slot is missing.
+  if ([...learner.decided].some(([slot, proposal]) => slot >= learner.appliedBelow && isChange(proposal))) return true;
+  return [...highestAccepted].some(([slot, proposal]) => slot >= nextSlot && isChange(proposal));
+}
+
+/**
+ * Checks whether the members that pass the test `holds` are enough for both quorums. If so, returns an empty list.
+ * Otherwise returns the members that fail the test.
+ */
+function membersMissingForQuorum(
+  { members, quorums }: MemberConfiguration,
+  holds: (member: Member) => boolean,
+): readonly NodeId[] {
+  const others = members.filter((member) => !holds(member));
+  const isEnough = members.length - others.length >= Math.max(quorums.phase1, quorums.phase2);
+  return isEnough ? [] : others.map(({ node }) => node);
+}
+
+// Completion. Once the client learns that a change is done, users may switch off the removed members. So the leader
+// answers only after enough new members have applied all slots before the change. "Enough" means both quorums, so that
+// the log survives the usual number of lost disks. Until then, a `blocked` effect lists the members that are behind.
+
+/** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
+export function recordFollowerStatus(
+  { followers, heartbeatsSent }: Leader,
+  node: NodeId,
+  disk: string,
+  applied: Slot,
+  nonce: number,
+): void {
+  const known = followers.get(disk);
+  const isNews = nonce > (known?.nonce ?? 0);
+  followers.set(disk, {
+    node,
+    applied: maxSlot(known?.applied ?? applied, applied),
+    nonce: isNews ? nonce : (known?.nonce ?? 0),
+    heartbeatsAtReply: isNews ? heartbeatsSent : (known?.heartbeatsAtReply ?? 0),
+  });
+}
+
+/** Adds the result of a membership change to `answers`, or holds it back until enough new members have caught up. */
+export function answerChangeWhenSafe(
+  replica: Replica,
+  leader: Leader,
+  { session, sequence, operation, result }: ExecutedCommand,
+  answers: AnswersBySession,
+): void {
+  const fromSlot = firstSlotOfChange(result);
+  if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
+    addAnswer(answers, session, sequence, result);
+  } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
+    // The removed members are parsed from the command's text, because a leader that started from a snapshot may not
+    // know the configuration before the change.
+    leader.incompleteChanges.push({
+      session,
+      sequence,
+      operation,
+      result,
+      fromSlot,
+      removedNodes: nodesRemovedBy(operation),
+    });
+  }
+}
+
+/**
+ * Answers the clients whose membership changes are complete. For the remaining changes, reports which members the
+ * leader still waits for.
+ */
+export function completeChanges(replica: Replica, leader: Leader, effects: Effect[]): void {
+  const { incompleteChanges } = leader;
+  if (incompleteChanges.length === 0) return;
+  const answers: AnswersBySession = new Map();
+  const kept = incompleteChanges.splice(0);
+  for (const change of kept) answerChangeWhenSafe(replica, leader, change, answers);
+  sendAnswers(leader.sessions, answers, effects);
+  const missing = new Set(incompleteChanges.flatMap(({ fromSlot }) => membersLackingLog(replica, leader, fromSlot)));
+  const removed = new Set(incompleteChanges.flatMap((change) => change.removedNodes));
+  reportMembersLackingLog(leader, [...missing], [...removed], effects);
+}
+
+/**
+ * Checks which members of the newest configuration have applied all slots below `below`. If they are enough for both
+ * quorums, returns an empty list. Otherwise returns the members that are behind.
+ */
+function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
+  const newest = membership === null ? null : newestConfiguration(membership);
+  const holdsLog = (member: Member): boolean => (followerOf(leader, member)?.applied ?? -1) >= below;
+  return newest === null ? [] : membersMissingForQuorum(newest, holdsLog);
+}
+
+/**
+ * Emits a `blocked` effect, unless it would repeat the previous one. `nodes` are the members that lack the log, and
+ * `removed` are the removed members.
+ */
+function reportMembersLackingLog(
+  leader: Leader,
+  nodes: readonly NodeId[],
+  removed: readonly NodeId[],
+  effects: Effect[],
+): void {
+  const report = nodes.length === 0 ? '' : `${nodes.join()};${removed.join()}`;
+  if (report === leader.lastMissingLogReport) return;
+  leader.lastMissingLogReport = report;
+  effects.push({ type: 'blocked', nodes, leaving: nodes.length === 0 ? [] : removed });
+}

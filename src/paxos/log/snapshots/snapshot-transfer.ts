@@ -1,0 +1,236 @@
+/**
+ * A snapshot is the state after all slots below a certain slot, serialized as text. The text contains the app, the
+ * client sessions, the membership (with changes that are not active yet) and the history hash. It is equal at all
+ * replicas. Replicas send and fetch it in parts.
+ */
+import type { NodeId, Slot } from '../../ballot.js';
+import type { LogMessage } from '../../message.js';
+import { logTimerWaits } from '../timing.js';
+import { type Effect, send, setTimer } from '../../effect.js';
+import { digestOfText, internText } from '../../digest.js';
+import type { AppName } from '../../app.js';
+import { type Executor, loadExecutor, saveExecutor } from '../state-machine.js';
+import { loadMembership, type Membership, saveMembership } from '../membership/membership.js';
+import { formatField, parseFields, parseInteger } from '../../base-36.js';
+
+export type Snapshot = { readonly slot: Slot; readonly digest: number; readonly text: string };
+
+/** The state of a replica that has applied all slots below `slot`. */
+export type AppliedState = {
+  readonly slot: Slot;
+  readonly historyHash: number;
+  readonly executor: Executor;
+  readonly membership: Membership;
+};
+
+export function takeSnapshot({ slot, historyHash, executor, membership }: AppliedState): Snapshot {
+  const fields = [String(slot), String(historyHash), saveMembership(membership, slot), saveExecutor(executor)];
+  const text = fields.map(formatField).join('');
+  return { slot, digest: digestOfText(text), text: internText(text) };
+}
+
+/** Parses a snapshot. Throws an Error for a text that `takeSnapshot` did not write. */
+export function readSnapshot(app: AppName, text: string): AppliedState {
+  const [slot, history, membership, executor, ...rest] = parseFields(text);
+  if (
+    slot === undefined ||
+    history === undefined ||
+    membership === undefined ||
+    executor === undefined ||
+    rest.length
+  ) {
+    throw new Error('a snapshot has not the four fields of slot, history, membership and executed state');
+  }
+  return {
+    slot: parseInteger(slot) as Slot,
+    historyHash: parseInteger(history),
+    membership: loadMembership(membership),
+    executor: loadExecutor(app, executor),
+  };
+}
+
+// Sending: a replica keeps two snapshots. With only the latest, a transfer could never finish in a busy cluster, which
+// takes snapshots often. The older of the two is not replaced while another replica is still fetching it.
+
+export type StoredSnapshots = {
+  latestSnapshot: Snapshot | null;
+  previousSnapshot: Snapshot | null;
+  /** Whether a replica has requested a part of `previousSnapshot` since `latestSnapshot` was taken. */
+  isPreviousSnapshotInUse: boolean;
+};
+
+/** Maximum length of a part in UTF-16 units. Even at three bytes a unit, a part fits in a datagram. */
+export const snapshotPartLength = 16_000;
+
+export const createStoredSnapshots = (): StoredSnapshots => ({
+  latestSnapshot: null,
+  previousSnapshot: null,
+  isPreviousSnapshotInUse: false,
+});
+
+/** Adds a snapshot. Callers add them in ascending order of their slots. */
+export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
+  if (!source.isPreviousSnapshotInUse) source.previousSnapshot = source.latestSnapshot;
+  source.isPreviousSnapshotInUse = false;
+  source.latestSnapshot = snapshot;
+}
+
+/**
+ * Returns the requested part of a snapshot. If that snapshot is no longer stored, returns the first part of the latest
+ * snapshot instead, provided that it is newer. Otherwise returns null.
+ */
+export function snapshotPartFor(
+  source: StoredSnapshots,
+  { slot, digest, part }: { readonly slot: Slot; readonly digest: number | null; readonly part: number },
+): LogMessage | null {
+  const { latestSnapshot, previousSnapshot } = source;
+  const asked = [latestSnapshot, previousSnapshot].find((kept) => kept?.slot === slot && kept.digest === digest);
+  if (asked === previousSnapshot && previousSnapshot !== null) source.isPreviousSnapshotInUse = true;
+  if (asked !== undefined && asked !== null) return snapshotPart(asked, part);
+  return latestSnapshot !== null && latestSnapshot.slot > slot ? snapshotPart(latestSnapshot, 0) : null;
+}
+
+/** Returns the first part of the latest snapshot, for a replica that needs slots which have been compacted. */
+export function firstSnapshotPart(source: StoredSnapshots, applied: Slot): LogMessage | null {
+  return snapshotPartFor(source, { slot: applied, digest: null, part: 0 });
+}
+
+function snapshotPart({ slot, digest, text }: Snapshot, part: number): LogMessage | null {
+  const parts = Math.max(1, Math.ceil(text.length / snapshotPartLength));
+  if (part >= parts) return null;
+  const end = part + 1 === parts ? text.length : characterBoundary(text, (part + 1) * snapshotPartLength);
+  return {
+    type: 'snapshot',
+    slot,
+    digest,
+    part,
+    parts,
+    text: text.slice(characterBoundary(text, part * snapshotPartLength), end),
+  };
+}
+
+/** Moves the boundary between two parts if it would split a surrogate pair, because UTF-8 cannot encode half a pair. */
+function characterBoundary(text: string, at: number): number {
+  const code = text.charCodeAt(at);
+  return code >= 0xdc00 && code <= 0xdfff ? at + 1 : at;
+}
+
+// Fetching: a replica requests a few parts at a time, and resends requests when parts are lost. Parts of different
+// snapshots are never combined. Any replica with an equal snapshot (same slot and digest) can continue the transfer.
+
+export type SnapshotFetch = {
+  from: NodeId;
+  readonly slot: Slot;
+  readonly digest: number;
+  readonly partCount: number;
+  readonly receivedParts: Map<number, string>;
+  /** All parts with a lower index have been requested. */
+  requestedPartsBelow: number;
+};
+
+export type SnapshotFetchResult = {
+  /** The state of the transfer; null once it has ended. */
+  readonly fetch: SnapshotFetch | null;
+  readonly effects: Effect[];
+  /** The whole snapshot if its last part has just arrived, otherwise null. */
+  readonly text: string | null;
+};
+
+type SnapshotPart = LogMessage & { readonly type: 'snapshot' };
+
+/**
+ * Maximum number of requested parts that have not arrived. The number is small, because many datagrams that are sent at
+ * once could all be lost together.
+ */
+const partsInFlightMax = 4;
+/** After this number of requests without a new part, the replica abandons the transfer and asks other replicas. */
+const unansweredRequestsMax = 6;
+
+/** Records a part. `applied` is the slot below which this replica has applied everything. */
+export function recordSnapshotPart(
+  fetch: SnapshotFetch | null,
+  applied: Slot,
+  from: NodeId,
+  message: SnapshotPart,
+): SnapshotFetchResult {
+  const { slot, digest, part, parts, text } = message;
+  if (slot <= applied || part >= parts) return unchangedFetchResult(fetch);
+  if (fetch === null || fetch.slot <= applied) return addPart(startFetch(from, message), part, text, true);
+  if (fetch.slot === slot && fetch.digest === digest && fetch.partCount === parts) {
+    fetch.from = from;
+    return addPart(fetch, part, text, false);
+  }
+  // This part belongs to a different snapshot. If it comes from the transfer's sender and is newer, the transfer
+  // restarts with that snapshot. Otherwise the part is ignored.
+  const isOvertaken = from === fetch.from && slot > fetch.slot;
+  return isOvertaken ? addPart(startFetch(from, message), part, text, true) : unchangedFetchResult(fetch);
+}
+
+/**
+ * Requests missing parts again. `timer.part` is the number of parts that had arrived when the timer was set, which
+ * shows whether the transfer has made progress since.
+ */
+export function resendSnapshotRequest(
+  fetch: SnapshotFetch | null,
+  applied: Slot,
+  timer: { readonly slot: Slot; readonly part: number; readonly attempt: number },
+): SnapshotFetchResult {
+  if (fetch === null || timer.slot !== fetch.slot) return unchangedFetchResult(fetch);
+  if (fetch.slot <= applied) return unchangedFetchResult(null);
+  const attempt = fetch.receivedParts.size > timer.part ? 0 : timer.attempt + 1;
+  if (attempt >= unansweredRequestsMax) return unchangedFetchResult(null);
+  const missing: number[] = [];
+  for (let part = 0; part < fetch.partCount && missing.length < partsInFlightMax; part++) {
+    if (!fetch.receivedParts.has(part)) missing.push(part);
+  }
+  fetch.requestedPartsBelow = Math.max(fetch.requestedPartsBelow, (missing.at(-1) ?? 0) + 1);
+  return {
+    fetch,
+    effects: [...missing.map((part) => requestPart(fetch, part)), resendTimer(fetch, attempt)],
+    text: null,
+  };
+}
+
+const startFetch = (from: NodeId, { slot, digest, part, parts: partCount }: SnapshotPart): SnapshotFetch => ({
+  from,
+  slot,
+  digest,
+  partCount,
+  receivedParts: new Map(),
+  requestedPartsBelow: part === 0 ? 1 : 0,
+});
+
+function addPart(fetch: SnapshotFetch, part: number, text: string, isNew: boolean): SnapshotFetchResult {
+  const effects: Effect[] = [];
+  if (!fetch.receivedParts.has(part)) {
+    fetch.receivedParts.set(part, text);
+    if (fetch.receivedParts.size === fetch.partCount) return finishFetch(fetch);
+    while (
+      fetch.requestedPartsBelow < fetch.partCount &&
+      fetch.requestedPartsBelow - fetch.receivedParts.size < partsInFlightMax
+    ) {
+      if (!fetch.receivedParts.has(fetch.requestedPartsBelow))
+        effects.push(requestPart(fetch, fetch.requestedPartsBelow));
+      fetch.requestedPartsBelow++;
+    }
+  }
+  if (isNew) effects.push(resendTimer(fetch, 0));
+  return { fetch, effects, text: null };
+}
+
+function finishFetch({ from, slot, digest, partCount, receivedParts }: SnapshotFetch): SnapshotFetchResult {
+  const ordered: string[] = [];
+  for (let part = 0; part < partCount; part++) ordered.push(receivedParts.get(part) ?? '');
+  const text = ordered.join('');
+  if (digestOfText(text) === digest) return { fetch: null, effects: [], text };
+  const reason = `the snapshot of the slots below ${slot} does not match its digest`;
+  return { fetch: null, effects: [{ type: 'ignored', from, reason }], text: null };
+}
+
+const requestPart = ({ from, slot, digest }: SnapshotFetch, part: number): Effect =>
+  send([from], { type: 'snapshot-request', slot, part, digest });
+
+const resendTimer = ({ slot, receivedParts }: SnapshotFetch, attempt: number): Effect =>
+  setTimer({ type: 'snapshot-resend', slot, part: receivedParts.size, attempt }, logTimerWaits.snapshotResend, attempt);
+
+const unchangedFetchResult = (fetch: SnapshotFetch | null): SnapshotFetchResult => ({ fetch, effects: [], text: null });

@@ -1,0 +1,378 @@
+/**
+ * Snapshots and log compaction. A replica takes a snapshot after every `snapshotEvery` slots, or installs one that it
+ * has fetched. Then it drops old slots. Installing a snapshot keeps the acceptor's promise, and the values that it
+ * accepted in slots after the snapshot.
+ */
+import { maxSlot, type NodeId, type Slot, slotPlus, compareBallots, type Proposal } from '../../ballot.js';
+import { type Effect, type LogRecord, persist, send, type NonCheckpointRecord } from '../../effect.js';
+import { stepDownIfSnapshotOverlaps } from '../election.js';
+import { configurationsFrom, dropOldConfigurations, type Membership } from '../membership/membership.js';
+import type { LogMessage } from '../../message.js';
+import { type DurableSnapshots, ignoreMessage, type Replica, stopReplica, type Acceptor } from '../state.js';
+import { recordInitialConfiguration } from '../membership/bootstrap.js';
+import {
+  type AppliedState,
+  readSnapshot,
+  type Snapshot,
+  takeSnapshot,
+  addSnapshot,
+  firstSnapshotPart,
+  recordSnapshotPart,
+  resendSnapshotRequest,
+  type SnapshotFetchResult,
+  snapshotPartFor,
+} from './snapshot-transfer.js';
+import { getOrAdd, update } from '../../update.js';
+import type { MemberConfiguration } from '../../members.js';
+
+/**
+ * Takes a snapshot if one is due. Called after each applied slot. Replicas with the same `snapshotEvery` take their
+ * snapshots at the same slots.
+ */
+export function takeSnapshotIfDue(replica: Replica, effects: Effect[]): void {
+  const { learner, membership, logSettings } = replica;
+  if (membership === null || learner.appliedBelow % logSettings.snapshotEvery !== 0) return;
+  const { appliedBelow: slot, historyHash, executor } = learner;
+  const snapshot = takeSnapshot({ slot, historyHash, executor, membership });
+  storeSnapshot(replica, snapshot, historyHash, false, effects);
+}
+
+/** Stores a snapshot, persists a checkpoint, and reports the snapshot to all other replicas. */
+function storeSnapshot(
+  replica: Replica,
+  snapshot: Snapshot,
+  history: number,
+  installed: boolean,
+  effects: Effect[],
+): void {
+  const { snapshots, learner, acceptor, replicas, self } = replica;
+  const { slot, digest } = snapshot;
+  addSnapshot(snapshots.storedSnapshots, snapshot);
+  effects.push({ type: 'snapshot', decree: slot, digest, history, installed });
+  for (const at of learner.persistedDecisionSlots) if (at < slot) learner.persistedDecisionSlots.delete(at);
+  learner.durableBelow = maxSlot(learner.durableBelow, slot);
+  recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
+  compactLog(replica, effects);
+  // The checkpoint is taken after `compactLog`, which makes it smaller. The node runner holds back the message below
+  // until the checkpoint is on disk.
+  effects.push(persist(checkpointOf(replica, snapshot)));
+  const others = replicas.filter((node) => node !== self);
+  const ballot = acceptor.promised ?? { round: 0, node: self };
+  const endSlot = maxSlot(acceptor.endSlot, learner.endSlot);
+  // Nonce 0 marks a status that does not reply to a heartbeat.
+  const { appliedBelow } = learner;
+  effects.push(
+    send(others, { type: 'replica-status', ballot, nonce: 0, applied: appliedBelow, durable: slot, endSlot, history }),
+  );
+  handleStateHash(replica, self, slot, history, effects);
+}
+
+// Fetching and installing a snapshot.
+
+/**
+ * Handles a part of a snapshot. Returns true if this part completed the snapshot and the snapshot was installed. The
+ * members may then have changed.
+ */
+export function handleSnapshotPart(
+  replica: Replica,
+  from: NodeId,
+  message: LogMessage & { readonly type: 'snapshot' },
+  effects: Effect[],
+): boolean {
+  // A joining node first needs the members from a `join-reply`.
+  if (replica.membership === null) return false;
+  return continueSnapshotFetch(
+    replica,
+    from,
+    recordSnapshotPart(replica.snapshots.snapshotFetch, replica.learner.appliedBelow, from, message),
+    effects,
+  );
+}
+
+export function handleSnapshotTimer(
+  replica: Replica,
+  timer: { readonly slot: Slot; readonly part: number; readonly attempt: number },
+  effects: Effect[],
+): void {
+  const { snapshots, learner, self } = replica;
+  continueSnapshotFetch(
+    replica,
+    self,
+    resendSnapshotRequest(snapshots.snapshotFetch, learner.appliedBelow, timer),
+    effects,
+  );
+}
+
+export function handleSnapshotRequest(
+  replica: Replica,
+  from: NodeId,
+  query: LogMessage & { readonly type: 'snapshot-request' },
+  effects: Effect[],
+): void {
+  const answer = snapshotPartFor(replica.snapshots.storedSnapshots, query);
+  if (answer !== null) effects.push(send([from], answer));
+}
+
+/** Sends the first part of the latest snapshot to a replica that needs slots that we have compacted. */
+export function sendSnapshotOffer(replica: Replica, to: NodeId, missing: Slot, effects: Effect[]): void {
+  const message = firstSnapshotPart(replica.snapshots.storedSnapshots, missing);
+  if (message !== null) effects.push(send([to], message));
+}
+
+function continueSnapshotFetch(
+  replica: Replica,
+  from: NodeId,
+  { fetch, effects: fetchEffects, text }: SnapshotFetchResult,
+  effects: Effect[],
+): boolean {
+  replica.snapshots.snapshotFetch = fetch;
+  effects.push(...fetchEffects);
+  return text !== null && installSnapshot(replica, from, text, effects);
+}
+
+function installSnapshot(replica: Replica, from: NodeId, text: string, effects: Effect[]): boolean {
+  const known = replica.membership?.configurations.at(-1)?.number ?? -1;
+  try {
+    const state = readSnapshot(replica.logSettings.app, text);
+    if (replica.bugs.has('snapshot-lowers-promise')) replica.acceptor.promised = null;
+    stepDownIfSnapshotOverlaps(replica, state.slot, effects);
+    startFromSnapshot(replica, state);
+    const snapshot = takeSnapshot(state);
+    storeSnapshot(replica, snapshot, state.historyHash, true, effects);
+  } catch (error) {
+    ignoreMessage(
+      effects,
+      from,
+      `a snapshot that cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+    );
+    return false;
+  }
+  for (const configuration of replica.membership?.configurations ?? []) {
+    if (configuration.number > known) effects.push({ type: 'configured', configuration });
+  }
+  return true;
+}
+
+/**
+ * Replaces the applied state by that of a snapshot. The replica keeps its decisions for later slots, and the whole
+ * state of its acceptor.
+ */
+function startFromSnapshot(replica: Replica, { slot, historyHash, executor, membership }: AppliedState): void {
+  const { learner, leader } = replica;
+  update(learner, {
+    appliedBelow: slot,
+    historyHash,
+    executor: { ...executor, bugs: replica.bugs },
+    endSlot: maxSlot(learner.endSlot, slot),
+    reportedChatLineCount: 0,
+  });
+  replica.membership = membership;
+  recordInitialConfiguration(replica, membership.configurations);
+  dropDecisionsBelow(replica, slot);
+  for (const at of leader?.commanders.keys() ?? []) if (at < slot) leader?.commanders.delete(at);
+}
+
+// Checkpoint: the records that replace all earlier ones on a replica's disk, so that the disk does not grow with the
+// log.
+
+/** Maximum number of slots in one record. */
+const slotsPerRangeMax = 1000;
+
+/**
+ * Returns a checkpoint with everything that this replica must not forget:
+ * - the snapshot, the round and the promise;
+ * - the accepted values that are not compacted;
+ * - the decisions that cannot be restored from accepted values;
+ * - the initial members, which identify the log (only if the nodes are started by hand).
+ */
+export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Replica, snapshot: Snapshot): LogRecord {
+  const { slot, digest, text } = snapshot;
+  const { promised, accepted } = acceptor;
+  const records: NonCheckpointRecord[] = [
+    { type: 'log-snapshot', slot, digest, text, compactedBelow: acceptor.compactedBelow },
+  ];
+  const { sameLogByDisk, initialConfiguration } = snapshots;
+  if (sameLogByDisk !== null && initialConfiguration !== null)
+    records.push({ type: 'log-members', configurations: [initialConfiguration] });
+  if (highestRound > 0) records.push({ type: 'log-round', round: highestRound });
+  if (promised !== null) records.push({ type: 'log-promised', ballot: promised });
+  for (const { first, proposals } of slotRanges(accepted)) records.push(...acceptedRecords(first, proposals));
+  const decisions = new Map<Slot, Proposal>();
+  for (const at of learner.persistedDecisionSlots) {
+    const proposal = learner.decided.get(at);
+    if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
+  }
+  // The checkpoint replaces all records, so it must also keep the durable decisions that the snapshot does not cover.
+  // There are such decisions if a snapshot is taken during replay, after a restart with another snapshot interval.
+  const known = learner.durableBelow;
+  for (let at = slot; at < known; at = slotPlus(at, 1)) {
+    const proposal = learner.decided.get(at);
+    if (proposal !== undefined && !isRecoverableFromVote(acceptor, at, proposal)) decisions.set(at, proposal);
+  }
+  for (const { first, proposals } of slotRanges(decisions)) records.push({ type: 'log-decided', first, proposals });
+  if (known > slot) records.push({ type: 'log-known', decided: known });
+  return { type: 'checkpoint', records };
+}
+
+/**
+ * Whether this decision can be restored from the vote (the accepted value) on disk. The vote's ballot must be at least
+ * the decision's ballot. A lower vote is not enough, even if it has the decided value. Example: the vote has ballot 1
+ * and the decision has ballot 3. A late accept with ballot 2 could still overwrite the vote.
+ */
+export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
+  const vote = accepted.get(slot);
+  return vote !== undefined && compareBallots(vote.ballot, decided.ballot) >= 0;
+}
+
+type SlotRange = { readonly first: Slot; readonly proposals: Proposal[] };
+
+/** Groups consecutive slots into ranges, in ascending order. */
+export function slotRanges(proposals: ReadonlyMap<Slot, Proposal>): SlotRange[] {
+  const ranges: SlotRange[] = [];
+  for (const [slot, proposal] of [...proposals].sort(([a], [b]) => a - b)) {
+    const range = ranges.at(-1);
+    const continuesRange =
+      range !== undefined && range.first + range.proposals.length === slot && range.proposals.length < slotsPerRangeMax;
+    if (continuesRange) range.proposals.push(proposal);
+    else ranges.push({ first: slot, proposals: [proposal] });
+  }
+  return ranges;
+}
+
+/** Returns one record for each range of consecutive slots with the same ballot. */
+function acceptedRecords(first: Slot, proposals: readonly Proposal[]): NonCheckpointRecord[] {
+  const records: { type: 'log-accepted'; ballot: Proposal['ballot']; first: Slot; values: string[] }[] = [];
+  for (const [index, { ballot, value }] of proposals.entries()) {
+    const record = records.at(-1);
+    if (record !== undefined && compareBallots(record.ballot, ballot) === 0) record.values.push(value);
+    else records.push({ type: 'log-accepted', ballot, first: (first + index) as Slot, values: [value] });
+  }
+  return records;
+}
+
+/** Restores a snapshot from disk. Throws an Error if it is malformed. */
+export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly type: 'log-snapshot' }): void {
+  const { slot, digest, text } = record;
+  startFromSnapshot(replica, readSnapshot(replica.logSettings.app, text));
+  addSnapshot(replica.snapshots.storedSnapshots, { slot, digest, text });
+  replica.learner.durableBelow = slot;
+  // Records written by earlier versions lack `compactedBelow`. The snapshot's slot is a safe default, because those
+  // versions dropped only slots that the snapshot covers.
+  const compactedBelow = record.compactedBelow ?? slot;
+  replica.acceptor.compactedBelow = replica.bugs.has('raises-mark-at-restart') ? slot : compactedBelow;
+}
+
+/**
+ * Corrects `compactedBelow` after a restart. If the disk still has an accepted value in a lower slot, that slot was not
+ * dropped, so `compactedBelow` is lowered to it. Call this after all records are restored.
+ */
+export function recoverCompactedBelow({ acceptor }: Replica): void {
+  for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
+}
+
+// Log compaction: which slots an acceptor may drop.
+//
+// Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. But if
+// all members dropped a decision, no replica could learn it any more. So an acceptor drops a slot only once enough
+// members have that slot in a snapshot on disk.
+//
+// Enough means that every phase-1 quorum contains such a member. With n members, that takes n - phase1 + 1 members,
+// such as 3 of 5 with majorities. This number is never larger than a phase-2 quorum, so a cluster that can decide can
+// also compact.
+
+/**
+ * Records which snapshot another replica has on its disk (`durable` in `replica-status`), and compacts the log if
+ * possible.
+ */
+export function handleDurableSnapshot(
+  replica: Replica,
+  from: NodeId,
+  disk: string,
+  durable: Slot,
+  effects: Effect[],
+): void {
+  recordDurableSnapshot(replica.snapshots.durableSnapshots, from, disk, durable);
+  compactLog(replica, effects);
+}
+
+/**
+ * Log compaction: drops the slots below the previous snapshot, if enough members have stored them. Slots between the
+ * two latest snapshots are kept, so that a replica that is slightly behind need not fetch a whole snapshot.
+ */
+function compactLog(replica: Replica, effects: Effect[]): void {
+  const { snapshots, membership, acceptor, learner } = replica;
+  const { previousSnapshot } = snapshots.storedSnapshots;
+  if (membership === null || previousSnapshot === null) return;
+  const durableBelow = compactableBelow(snapshots.durableSnapshots, membership, learner.appliedBelow);
+  const newCompactedBelow = Math.min(durableBelow, previousSnapshot.slot) as Slot;
+  if (newCompactedBelow <= acceptor.compactedBelow) return;
+  for (let slot = acceptor.compactedBelow; slot < newCompactedBelow; slot = slotPlus(slot, 1))
+    acceptor.accepted.delete(slot);
+  acceptor.compactedBelow = newCompactedBelow;
+  acceptor.stateVersion++;
+  dropDecisionsBelow(replica, newCompactedBelow);
+  dropOldConfigurations(membership, newCompactedBelow);
+  effects.push({ type: 'compacted', decree: newCompactedBelow });
+}
+
+function dropDecisionsBelow({ learner }: Replica, below: Slot): void {
+  for (let slot = learner.firstRetainedSlot; slot < below; slot = slotPlus(slot, 1)) learner.decided.delete(slot);
+  learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, below);
+}
+
+/**
+ * Records that a node has a snapshot of all slots below `durableBelow` on its disk. Late reports never lower the
+ * recorded slot.
+ */
+export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, disk: string, durableBelow: Slot): void {
+  const known = reports.get(node);
+  if (known?.disk === disk && known.durableBelow >= durableBelow) return;
+  reports.set(node, { disk, durableBelow });
+}
+
+/**
+ * Returns the slot below which the log may be compacted. Enough members must have the lower slots in a snapshot on
+ * disk. This must hold for the current configuration and for each later configuration.
+ */
+export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
+  const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
+    quorumDurableBelow(reports, configuration),
+  );
+  return Math.min(...(durableSlots.length === 0 ? [0] : durableSlots)) as Slot;
+}
+
+function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: MemberConfiguration): Slot {
+  const durableBelow = members.map((member) => {
+    const report = reports.get(member.node);
+    return report?.disk === member.disk ? report.durableBelow : 0;
+  });
+  durableBelow.sort((a, b) => b - a);
+  return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
+}
+
+// State-hash check. Replicas that have applied the same slots must have the same history hash, so each replica sends
+// its hash to all others whenever it takes a snapshot. A replica stops if its hash is in the minority.
+
+const stateHashSlotsMax = 8;
+
+/** Records the history hash that a replica reports, or that this replica has computed. */
+export function handleStateHash(replica: Replica, from: NodeId, slot: Slot, history: number, effects: Effect[]): void {
+  const { stateHashes } = replica.snapshots;
+  const known = getOrAdd(stateHashes, slot, () => new Map());
+  known.set(from, history);
+  if (stateHashes.size > stateHashSlotsMax) stateHashes.delete(Math.min(...stateHashes.keys()) as Slot);
+  const own = known.get(replica.self);
+  if (own !== undefined) matchesStateHashes(replica, slot, own, effects);
+}
+
+/** Compares this replica's history hash with those of the others. Returns false if this replica had to stop. */
+export function matchesStateHashes(replica: Replica, slot: Slot, own: number, effects: Effect[]): boolean {
+  const known = replica.snapshots.stateHashes.get(slot);
+  if (known === undefined) return true;
+  const others = [...known].filter(([node]) => node !== replica.self);
+  const against = others.filter(([, history]) => history !== own).map(([node]) => node);
+  if (against.length <= others.length - against.length + 1) return true;
+  const nodes = against.sort((a, b) => a - b).join(', ');
+  stopReplica(replica, `its log differs from that of replicas ${nodes} before slot ${slot}`, effects);
+  return false;
+}

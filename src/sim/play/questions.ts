@@ -1,0 +1,228 @@
+/**
+ * Questions that students ask, parsed from questions.txt. Each answer relies on a rule of Paxos, and two runs
+ * demonstrate that rule. The first run follows the rule. The second run delivers the same messages to a version without
+ * the rule, and ends at the worst violation.
+ */
+import { createJudge } from '../../checker/judge.js';
+import type { PropertyName } from '../../checker/verdict/verdict.js';
+import type { BugName } from '../../paxos/bugs.js';
+import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import type { SearchedText } from '../../views/words/word-search.js';
+import { brokenVersionOf } from '../gallery/broken-versions.js';
+import { type ScenarioScript, parseScript } from './script.js';
+import { type CommandBlock, replayScenario } from '../scenario/replay.js';
+import { judgeEndedTrace } from '../scenario/verdict.js';
+
+export type Question = {
+  /** Position in the file, from 1. */
+  readonly number: number;
+  readonly topic: string;
+  /** The question in one line, as a student would ask it. */
+  readonly question: string;
+  readonly answer: string;
+  /** Extra search keywords for the question. */
+  readonly words: string;
+  /** The rules of Paxos that the answer relies on. The question's demo shows the first one. */
+  readonly rules: readonly QuestionRule[];
+};
+
+export type QuestionRule = {
+  /** The bug that switches off this rule of Paxos. */
+  readonly bug: BugName;
+  /** The shipped scenario to play. Null means the example scenario of this broken version. */
+  readonly scenario: string | null;
+};
+
+/**
+ * Parses questions.txt, which has one paragraph per question. A paragraph has these lines, in order:
+ * - the question
+ * - the answer
+ * - optional lines "also WORDS", with more search terms
+ * - "without BUG, BUG, ...": the bugs that demonstrate the answer. "BUG in SCENARIO" also names the scenario to play.
+ *
+ * A line that begins with # names the topic of the questions after it.
+ */
+export function parseQuestions(text: string): readonly Question[] {
+  let topic = '';
+  let number = 0;
+  return text.split(/\n{2,}/).flatMap((paragraph) => {
+    const lines = paragraph.trim().split('\n');
+    const [question = '', ...answer] = lines;
+    const rules = answer.pop();
+    if (question.startsWith('#')) topic = question.replace(/^#\s*/, '');
+    if (question.startsWith('#') || rules === undefined) return [];
+    const words: string[] = [];
+    while (answer.at(-1)?.startsWith('also ') === true) words.push((answer.pop() ?? '').slice('also '.length));
+    number++;
+    return { number, topic, question, answer: answer.join(' '), words: words.join(', '), rules: parseRules(rules) };
+  });
+}
+
+export const searchedQuestionText = ({
+  topic,
+  question,
+  words,
+  answer,
+}: Pick<Question, 'topic' | 'question' | 'words' | 'answer'>): SearchedText => ({
+  title: question,
+  words,
+  text: `${topic} ${answer}`,
+});
+
+const parseRules = (line: string): readonly QuestionRule[] =>
+  line
+    .replace(/^without /, '')
+    .split(', ')
+    .map((rule) => {
+      const [bug = '', scenario = null] = rule.split(' in ');
+      return { bug: bug as BugName, scenario };
+    });
+
+export type QuestionRun = {
+  readonly script: ScenarioScript;
+  readonly trace: readonly TraceRecord[];
+  readonly setUpStepCount: number;
+  /** Number of steps that are played before the first screen. They just set up the situation in the question. */
+  readonly openingStepCount: number;
+};
+
+/**
+ * Shows why a rule of Paxos is needed, by playing a scenario twice. Impossible commands are skipped.
+ * - `withRule` uses correct Paxos, and continues until the cluster has decided.
+ * - `withoutRule` uses `bug`, which breaks the rule. It ends at the worst violation.
+ *
+ * The scenario's comments go to `withoutRule` if the scenario names the bug, and otherwise to `withRule`.
+ *
+ * `galleryText` is the bug's own example scenario. The rule is quoted from its opening comment.
+ */
+export function playQuestion(
+  scenario: string,
+  bug: BugName,
+  galleryText: string,
+  createMachine: (options: MachineOptions) => Machine,
+): { readonly withRule: QuestionRun; readonly withoutRule: QuestionRun } {
+  const quirk = ` quirk=${bug}`;
+  const rule = /^# Broken rule: (.*(?:\n# .+)*)/.exec(galleryText)?.[1]?.replaceAll('\n#', '') ?? '';
+  const isBrokenAsWritten = scenario.includes(quirk);
+  const sound = scenario.replace(quirk, '');
+  const isLog = /^cluster (?:.* )?(?:broadcast|replicas)\b/m.test(sound);
+  const ending = isBrokenAsWritten ? `\n\n${isLog ? soundLogEnding : soundEnding}\n` : '';
+  const right = playLeniently(`${sound}${ending}`, createMachine);
+  const wrong = playLeniently(sound.replace(/^cluster .*$/m, `$&${quirk}`), createMachine);
+  const decisiveEvent = firstDifference(right.trace, wrong.trace);
+  const failure = worstFailure(wrong.played, wrong.trace, brokenVersionOf(bug).breaks);
+  const withoutRule = questionRunOf(
+    { ...wrong, played: wrong.played.slice(0, failure.commandCount) },
+    decisiveEvent,
+    isBrokenAsWritten ? 'after the events' : 'none',
+    `This step breaks the following rule: ${rule}`,
+  );
+  const { steps, closingComment } = withoutRule.script;
+  return {
+    withRule: questionRunOf(
+      right,
+      decisiveEvent,
+      isBrokenAsWritten ? 'none' : 'with the events',
+      `This step obeys the following rule: ${rule}`,
+    ),
+    withoutRule: { ...withoutRule, script: { steps, closingComment: [...closingComment, failure.text] } },
+  };
+}
+
+type PlayedText = {
+  readonly text: string;
+  readonly played: readonly CommandBlock[];
+  readonly trace: readonly TraceRecord[];
+};
+
+function playLeniently(text: string, createMachine: (options: MachineOptions) => Machine): PlayedText {
+  const replay = replayScenario(text, createMachine, true);
+  if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+  const played = replay.blocks.filter(({ wasPlayed, command }) => wasPlayed && !looksOnly.test(command));
+  return { text, played, trace: replay.trace };
+}
+
+function questionRunOf(
+  { text, played, trace }: PlayedText,
+  decisiveEvent: number,
+  comments: 'none' | 'with the events' | 'after the events',
+  decisiveComment: string,
+): QuestionRun {
+  const { steps } = parseScript(text, played);
+  const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
+  const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
+  // Where a comment is shown depends on its source:
+  // - A comment from the gallery describes the commands up to the next comment. It is shown after those commands.
+  // - A comment from a scenario describes the next command, and is shown with that command.
+  // - A scenario's opening comment is dropped. It describes the whole run, and so would repeat `Question.answer`.
+  let open: readonly string[] = [];
+  const commentOf = (comment: readonly string[], index: number): readonly string[] => {
+    const decisive = index === decisiveStep ? [decisiveComment] : [];
+    if (comments === 'with the events' && index > 0) return [...comment, ...decisive];
+    if (comments !== 'after the events' || comment.length === 0) return decisive;
+    const ended = open;
+    open = comment;
+    return [...ended, ...decisive];
+  };
+  const commented = steps.map((step, index) => ({ ...step, comment: commentOf(step.comment, index) }));
+  return {
+    script: {
+      steps: commented,
+      closingComment: open,
+    },
+    trace: trace.slice(0, played.at(-1)?.eventCount),
+    setUpStepCount,
+    openingStepCount: Math.max(setUpStepCount, decisiveStep - stepsBeforeRuleMax),
+  };
+}
+
+/**
+ * A scenario that demonstrates a bug ends at the violation, before the cluster has decided. When the scenario is played
+ * without the bug, this command is appended so that the cluster decides.
+ */
+const soundEnding = 'deliver everything';
+/** In a log or a broadcast, clients may have to repeat their requests, so the run also continues for a while. */
+const soundLogEnding = 'deliver everything\n\nwait 0.4s';
+const looksOnly = /^(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/;
+const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|timer \S+ heartbeat)\b/;
+const stepsBeforeRuleMax = 3;
+
+/**
+ * Returns the index of the first event at which two traces differ. The `run` record is ignored: it lists the bugs, so
+ * it always differs.
+ */
+function firstDifference(right: readonly TraceRecord[], wrong: readonly TraceRecord[]): number {
+  const place = right.findIndex(
+    (record, index) => record.kind !== 'run' && JSON.stringify(record) !== JSON.stringify(wrong[index]),
+  );
+  return place < 0 ? right.length : place;
+}
+
+type Failure = {
+  /** Number of commands up to the one that violates the property. */
+  readonly commandCount: number;
+  /** What went wrong, in one sentence. */
+  readonly text: string;
+};
+
+/** Finds the first violation of agreement. If there is none, finds the first violation of the given property. */
+function worstFailure(played: readonly CommandBlock[], trace: readonly TraceRecord[], breaks: PropertyName): Failure {
+  const { violations } = judgeEndedTrace(trace);
+  const worst =
+    violations.find(({ property }) => property === 'agreement') ??
+    violations.find(({ property }) => property === breaks);
+  const judge = createJudge();
+  let judged = 0;
+  const index = played.findIndex(({ eventCount }) => {
+    for (const record of trace.slice(judged, eventCount)) judge.fold(record);
+    judged = eventCount;
+    return judge.verdict().violations.some(({ property }) => property === worst?.property);
+  });
+  // Shortens the violation's text for students. The part after a semicolon only guesses at the cause, so it is dropped.
+  const text = worst?.text.replace(/;.*$/, '') ?? breaks;
+  return {
+    commandCount: index < 0 ? played.length : index + 1,
+    text: `Without this rule, the run fails because ${text}.`,
+  };
+}

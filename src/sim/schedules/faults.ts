@@ -1,0 +1,185 @@
+/**
+ * Random faults for the phase of a schedule in which only safety matters: kills, restarts, wiped disks, pauses, lossy
+ * nodes, cut links and partitions. Each fault ends by itself. Extra proposals and new decrees are mixed in with the
+ * faults. The seed determines every choice.
+ */
+import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
+import { majorityQuorums } from '../../paxos/quorum.js';
+import { withLossRatio, isolationRules } from '../../faults/rules.js';
+import type { Random } from '../../faults/random.js';
+import { type BurstLoss, type FaultRule, type FaultSettings, noFault } from '../../faults/settings.js';
+import type { Preset } from '../../schema/preset.js';
+import { isDown, hasVotingDisk, isUp } from '../world/nodes.js';
+import type { SingleDecreeFaultProfile, NetworkFaultProfile } from './profile.js';
+import type { World } from '../world/world.js';
+
+export type SingleDecreeFaultContext = FaultContext & {
+  readonly profile: SingleDecreeFaultProfile;
+  /** Whether so many acceptors may be lost that no decision is possible. If so, only safety is checked. */
+  readonly mayLoseQuorum: boolean;
+};
+
+/** The objects that every random fault needs, for all protocols. */
+export type FaultContext = {
+  readonly world: World;
+  readonly random: Random;
+  readonly preset: Preset;
+  readonly profile: NetworkFaultProfile;
+  readonly nodes: readonly NodeId[];
+  /** The current rules. A fault adds its own rules and removes them later. */
+  rules: readonly FaultRule[];
+  partitionGroups: FaultSettings['groups'];
+};
+
+export function injectFault(decreeFaultContext: SingleDecreeFaultContext): void {
+  const { world, random, nodes, preset } = decreeFaultContext;
+  const { acceptors, proposers } = preset.configuration;
+  const { faults, victims } = decreeFaultContext.profile;
+  // Half of the faults hit proposers and acceptors, since a cluster may have many more learners and clients.
+  const anyone = random.between(0, 1) === 0 ? nodes : [...proposers, ...acceptors];
+  const node = pick(random, victims === null ? anyone : preset.configuration[victims]);
+  switch (pick(random, faults)) {
+    case 'kill':
+      if (preset.storage === 'disk' || canSpareNode(decreeFaultContext, node)) world.act({ type: 'kill', node });
+      scheduleRestart(decreeFaultContext, node);
+      break;
+    case 'restart':
+      restartMaybeWiped(decreeFaultContext, node);
+      break;
+    case 'pause':
+      pauseTemporarily(decreeFaultContext, node, 800);
+      break;
+    case 'loss':
+      setRules(decreeFaultContext, withLossRatio(decreeFaultContext.rules, node, pick(random, [0, 0.5, 1])));
+      break;
+    case 'cut':
+      cutLinksTemporarily(decreeFaultContext, [{ ...noFault, from: node, to: pick(random, nodes), lossRatio: 1 }]);
+      break;
+    case 'partition':
+      partitionTemporarily(decreeFaultContext, drawPartition(random, [...proposers, ...acceptors]));
+      break;
+    case 'propose':
+      proposeRandomValue(decreeFaultContext);
+      break;
+    case 'decree':
+      if (world.nodes.currentDecree + 1 < decreeFaultContext.profile.decreesMax) openNextDecree(world);
+      break;
+  }
+}
+
+export function openNextDecree(world: World): Decree {
+  const decree = decreeNumber(world.nodes.currentDecree + 1);
+  world.openDecree(decree);
+  return decree;
+}
+
+/** Restarts the node after a random delay, if it is still down. The delay may outlast the phase of faults. */
+export function scheduleRestart({ world, random, profile }: FaultContext, node: NodeId): void {
+  world.schedule(world.nowMs() + random.between(0, profile.restartDelayMaxMs), () => {
+    if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
+  });
+}
+
+const shortBurst: BurstLoss = { enterRatio: 0.05, leaveRatio: 0.3, lossRatio: 1 };
+const longBurst: BurstLoss = { enterRatio: 0.02, leaveRatio: 0.1, lossRatio: 0.8 };
+
+/**
+ * Returns a random rule for the whole network, and the fixed rules of the profile. The random rule also reorders
+ * messages, since each message gets its own delay.
+ */
+export function drawFaultRules(random: Random, profile: NetworkFaultProfile): readonly FaultRule[] {
+  const rule: FaultRule = {
+    ...noFault,
+    lossRatio: pick(random, profile.lossRatios),
+    duplicateRatio: pick(random, profile.duplicateRatios),
+    delayMaxMs: pick(random, profile.delayMaxMsChoices),
+    reorderRatio: pick(random, [0, 0, 0, 0.1, 0.3]),
+    burst: pick(random, [null, null, null, null, shortBurst, longBurst]),
+  };
+  return [rule, ...profile.fixedRules];
+}
+
+export function setRules(faultContext: FaultContext, rules: readonly FaultRule[]): void {
+  setFaults(faultContext, rules, faultContext.partitionGroups);
+}
+
+export function setFaults(
+  faultContext: FaultContext,
+  rules: readonly FaultRule[],
+  groups: FaultSettings['groups'],
+): void {
+  faultContext.rules = rules;
+  faultContext.partitionGroups = groups;
+  faultContext.world.setFaults(rules, groups);
+}
+
+/** Ends all faults of `healthyNodes`, and restarts or resumes these nodes. All other nodes are isolated. */
+export function healCluster(faultContext: FaultContext, healthyNodes: ReadonlySet<NodeId>): void {
+  const { world, nodes } = faultContext;
+  const outsiders = nodes.filter((node) => !healthyNodes.has(node));
+  setFaults(faultContext, outsiders.flatMap(isolationRules), []);
+  for (const node of healthyNodes) {
+    if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
+    else if (!isUp(world.nodes, node)) world.act({ type: 'resume', node });
+  }
+}
+
+export function pick<Item>(random: Random, items: readonly Item[]): Item {
+  const item = items[random.between(0, items.length - 1)];
+  if (item === undefined) throw new RangeError('nothing to pick from');
+  return item;
+}
+
+function restartMaybeWiped(decreeFaultContext: SingleDecreeFaultContext, node: NodeId): void {
+  const { world, random, preset } = decreeFaultContext;
+  const wipe = random.between(1, 4) === 1 || preset.storage === 'memory';
+  if (!wipe || canSpareNode(decreeFaultContext, node)) world.act({ type: 'restart', node, wipe });
+}
+
+function proposeRandomValue({ world, random, preset }: SingleDecreeFaultContext): void {
+  const { clients, proposers } = preset.configuration;
+  if (clients.length === 0) return;
+  const value = `v${random.between(0, 99)}`;
+  world.propose(pick(random, clients), value, random.between(0, 1) === 0 ? null : pick(random, proposers));
+}
+
+export function cutLinksTemporarily(faultContext: FaultContext, cuts: readonly FaultRule[]): void {
+  const { world, random, profile } = faultContext;
+  setRules(faultContext, [...faultContext.rules, ...cuts]);
+  world.schedule(world.nowMs() + random.between(20, profile.linkCutMaxMs), () => {
+    const others = faultContext.rules.filter((rule) => !cuts.includes(rule));
+    // If the cluster was healed in the meantime, these cuts no longer exist, and nothing changes.
+    if (others.length < faultContext.rules.length) setRules(faultContext, others);
+  });
+}
+
+export function pauseTemporarily({ world, random }: FaultContext, node: NodeId, pauseMaxMs: number): void {
+  world.act({ type: 'pause', node });
+  world.schedule(world.nowMs() + random.between(1, pauseMaxMs), () => world.act({ type: 'resume', node }));
+}
+
+export function partitionTemporarily(faultContext: FaultContext, groups: FaultSettings['groups']): void {
+  const { world, random, profile } = faultContext;
+  setFaults(faultContext, faultContext.rules, groups);
+  world.schedule(world.nowMs() + random.between(20, profile.partitionMaxMs), () => {
+    // Ends the partition only if it still exists. Another partition may have begun, or the cluster may have healed.
+    if (faultContext.partitionGroups === groups) setFaults(faultContext, faultContext.rules, []);
+  });
+}
+
+/**
+ * Splits the nodes in `seats` at random into two sides. A node that is not in `seats`, such as a learner or a client,
+ * reaches both sides.
+ */
+export function drawPartition(random: Random, seats: readonly NodeId[]): FaultSettings['groups'] {
+  const left = seats.filter(() => random.between(0, 1) === 0);
+  return [left, seats.filter((node) => !left.includes(node))];
+}
+
+/** Whether a decision is still possible without this node. */
+function canSpareNode({ world, preset, mayLoseQuorum }: SingleDecreeFaultContext, node: NodeId): boolean {
+  const { acceptors, proposers } = preset.configuration;
+  const others = (seats: readonly NodeId[]): number =>
+    seats.filter((other) => other !== node && hasVotingDisk(world.nodes, other)).length;
+  return mayLoseQuorum || (others(acceptors) >= majorityQuorums(acceptors.length).phase2 && others(proposers) >= 1);
+}

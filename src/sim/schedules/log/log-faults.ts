@@ -1,0 +1,280 @@
+/**
+ * Random faults of a replicated log, for the phase of a schedule in which only safety matters. Besides the faults of
+ * every protocol, there are extra operations and membership changes, crashes at chosen points, and wiped disks. Disks
+ * are wiped only if the quorums can spare them.
+ */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { crashPoints } from '../../../paxos/node-runner.js';
+import type { PaxosMessageType } from '../../../paxos/message.js';
+import { type LogSettings, replicasOf } from '../../../paxos/log-settings.js';
+import { withLossRatio } from '../../../faults/rules.js';
+import type { Random } from '../../../faults/random.js';
+import { noFault } from '../../../faults/settings.js';
+import type { CrashPlan, Preset } from '../../../schema/preset.js';
+import { isDown, isUp } from '../../world/nodes.js';
+import {
+  cutLinksTemporarily,
+  drawPartition,
+  type FaultContext,
+  partitionTemporarily,
+  pauseTemporarily,
+  pick,
+  scheduleRestart,
+  setRules,
+} from '../faults.js';
+import { canChangeMembers, canLoseDisk, type MemberChange } from './voters.js';
+import type { LogProgress } from './progress.js';
+import { defaultProfile, type NetworkFaultProfile } from '../profile.js';
+
+export type LogFaultContext = FaultContext & {
+  readonly profile: LogFaultProfile;
+  readonly logSettings: LogSettings;
+  readonly progress: LogProgress;
+  /** All operations of the clients' workloads. Some of them are requested again. */
+  readonly operations: readonly string[];
+  readonly hasLargeValues: boolean;
+};
+
+export function injectLogFault(logFaultContext: LogFaultContext): void {
+  const { world, random, nodes, logSettings } = logFaultContext;
+  const node = drawVictim(logFaultContext);
+  switch (pick(random, logFaultContext.profile.faults)) {
+    case 'kill':
+      world.act({ type: 'kill', node });
+      scheduleRestart(logFaultContext, node);
+      break;
+    case 'restart':
+      world.act({ type: 'restart', node, wipe: false });
+      break;
+    case 'wipe':
+      if (canLoseDisk(world, logFaultContext.progress, node)) world.act({ type: 'restart', node, wipe: true });
+      break;
+    case 'pause':
+      pauseTemporarily(logFaultContext, node, 1500);
+      break;
+    case 'loss':
+      setRules(logFaultContext, withLossRatio(logFaultContext.rules, node, pick(random, [0, 0.5, 1])));
+      break;
+    case 'cut':
+      cutLinksTemporarily(logFaultContext, [{ ...noFault, from: node, to: pick(random, nodes), lossRatio: 1 }]);
+      break;
+    case 'mute': {
+      const from = random.between(0, 1) === 0 ? node : null;
+      cutLinksTemporarily(logFaultContext, [
+        { ...noFault, from, types: [pick(random, faultMessageTypes)], lossRatio: 1 },
+      ]);
+      break;
+    }
+    case 'partition':
+      partitionTemporarily(logFaultContext, drawPartition(random, replicasOf(logSettings)));
+      break;
+    case 'split':
+      partitionTemporarily(logFaultContext, drawPartition(random, nodes));
+      break;
+    case 'crash':
+      if (isUp(world.nodes, node)) world.act({ type: 'plan-crash', node, crash: drawCrash(random, node) });
+      break;
+    case 'operate':
+      proposeOperation(logFaultContext);
+      break;
+    case 'change':
+      proposeMemberChange(logFaultContext);
+      break;
+  }
+}
+
+/** Tells a running client to send one more operation from its workload, or a burst of writes with large values. */
+export function proposeOperation(logFaultContext: LogFaultContext): void {
+  const client = drawClient(logFaultContext);
+  if (client === null || logFaultContext.operations.length === 0) return;
+  const { world, random, logSettings, hasLargeValues } = logFaultContext;
+  const { app } = logSettings;
+  const large = app !== 'custom' && hasLargeValues && random.between(0, 2) > 0 ? random.between(1, largeValuesMax) : 0;
+  for (let more = large; more > 0 && app !== 'custom'; more--) world.propose(client, largeOperation(random, app), null);
+  if (large === 0) world.propose(client, pick(random, logFaultContext.operations), null);
+}
+
+/** Length of a large value. Only a few such values fit into one datagram. */
+const largeValueLength = 7_000;
+const largeValuesMax = 4;
+
+function largeOperation(random: Random, app: Exclude<LogSettings['app'], 'custom'>): string {
+  const value = `${random.between(0, 999)}`.padEnd(largeValueLength, '.');
+  switch (app) {
+    case 'kv':
+      return `put k${random.between(0, 2)} ${value}`;
+    case 'register':
+      return `write ${value}`;
+    case 'chat':
+      return `say ${value}`;
+    case 'bank':
+      return `open a${random.between(0, 99)}`.padEnd(largeValueLength);
+  }
+}
+
+/** Message types that can trigger a planned crash, or that a fault can drop for a while. */
+export const faultMessageTypes = [
+  ...([
+    'slot-prepare',
+    'slot-promise',
+    'slot-accept',
+    'slot-accept',
+    'slot-accepted',
+    'slot-accepted',
+    'heartbeat',
+    'replica-status',
+    'client-request',
+    'decisions',
+    'snapshot',
+  ] as const),
+  ...(['catch-up', 'join', 'join-reply'] as const),
+] as const satisfies readonly PaxosMessageType[];
+
+export function drawCrash(random: Random, node: NodeId): CrashPlan {
+  return { node, point: pick(random, crashPoints), on: pick(random, faultMessageTypes), nth: random.between(1, 4) };
+}
+
+function drawVictim({ random, nodes, profile, logSettings, progress, preset }: LogFaultContext): NodeId {
+  const { leader } = progress;
+  const { clients } = preset.configuration;
+  const draw = random.between(1, 4);
+  switch (profile.victims) {
+    case 'leader':
+      return leader ?? pick(random, logSettings.members);
+    case 'replicas':
+      return pick(random, replicasOf(logSettings));
+    case 'clients':
+      return pick(random, clients);
+    case 'anyone':
+      if (draw === 1 && leader !== null) return leader;
+      return pick(random, draw === 2 ? nodes : replicasOf(logSettings));
+  }
+}
+
+function drawClient({ world, random, preset }: LogFaultContext): NodeId | null {
+  const able = preset.configuration.clients.filter((client) => isUp(world.nodes, client));
+  return able.length === 0 ? null : pick(random, able);
+}
+
+/**
+ * Requests a random membership change: one replica joins, leaves or replaces another one. The replacement may be the
+ * same node with a new disk. Sometimes several members leave at once, or the request also sets other quorum sizes.
+ */
+function proposeMemberChange(logFaultContext: LogFaultContext): void {
+  const { world, random, logSettings, progress } = logFaultContext;
+  const client = drawClient(logFaultContext);
+  const newest = progress.configurations.at(-1);
+  if (client === null || newest === undefined) return;
+  const members = newest.members.map(({ node }) => node);
+  const comers = replicasOf(logSettings).filter((node) => !isDown(world.nodes, node) && !members.includes(node));
+  const node = drawMemberToRemove(logFaultContext);
+  const forms: readonly MemberChange[] = [
+    { add: [node], remove: [node] },
+    ...(members.length > 2 ? [{ add: [], remove: [node] }] : []),
+    ...comers.flatMap((comer) => [
+      { add: [comer], remove: [node] },
+      { add: [comer], remove: [] },
+    ]),
+  ];
+  const isExodus = members.length > 1 && random.between(1, 6) === 1;
+  const { add, remove } = isExodus ? drawMemberRemovals(random, members) : pick(random, forms);
+  const size = members.length - remove.length + add.length;
+  const phase2 = random.between(1, 4) === 1 ? random.between(1, size) : null;
+  const quorums = phase2 === null ? null : { phase1: size + 1 - phase2, phase2 };
+  if (!canChangeMembers(world, progress, { add, remove, quorums })) return;
+  const words = [...add.map((each) => `add ${each}`), ...remove.map((each) => `remove ${each}`)];
+  if (quorums !== null) words.push(`quorums ${quorums.phase1}+${quorums.phase2}`);
+  world.propose(client, `members ${words.join(' ')}`, null);
+}
+
+/** Returns a random change that removes several members. At least one member stays. */
+function drawMemberRemovals(random: Random, members: readonly NodeId[]): MemberChange {
+  const stays = pick(random, members);
+  const others = members.filter((node) => node !== stays);
+  const leaves = pick(random, others);
+  return { add: [], remove: others.filter((node) => node === leaves || random.between(0, 2) > 0) };
+}
+
+/** Chooses a random member to remove, preferably a replica whose disk was wiped. */
+function drawMemberToRemove({ world, random, progress }: LogFaultContext): NodeId {
+  const members = progress.configurations.at(-1)?.members ?? [];
+  const nodes = members.map(({ node }) => node);
+  const strangers = members.filter(({ node, disk }) => world.nodes.byProcessKey.get(node)?.disk.id !== disk);
+  return strangers.length > 0 && random.between(0, 2) > 0 ? pick(random, strangers).node : pick(random, nodes);
+}
+
+export function operationsOf({ clients }: Preset): readonly string[] {
+  return clients.flatMap(({ workload }) => (workload?.type === 'lanes' ? workload.lanes.flat() : []));
+}
+
+// The kinds of faults that a random schedule of a log chooses from, in addition to those of the network.
+
+type LogFaultName =
+  | 'kill'
+  | 'restart'
+  | 'wipe'
+  | 'pause'
+  | 'loss'
+  | 'cut'
+  /** Lose messages of one type, on all links or on those from one node. */
+  | 'mute'
+  /** Partition the replicas. Clients reach both sides. */
+  | 'partition'
+  /** Partition all nodes, so that each client reaches only the replicas on its side. */
+  | 'split'
+  /** Plan a crash at a chosen point. */
+  | 'crash'
+  /** A client requests an extra operation, in addition to its workload. */
+  | 'operate'
+  /** A client requests a membership change. */
+  | 'change';
+
+export type LogFaultProfile = NetworkFaultProfile & {
+  readonly faults: readonly LogFaultName[];
+  /** The nodes that the faults hit. 'anyone' means any node, with a bias towards the leader. */
+  readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
+  /** Each schedule picks its log settings at random from these lists, but never exceeds the preset's own setting. */
+  readonly windowChoices: readonly number[];
+  readonly batchMaxChoices: readonly number[];
+  readonly snapshotEveryChoices: readonly number[];
+  /**
+   * How often a schedule uses very large values, so that promises and snapshots need several messages. For example, 4
+   * means one schedule in four.
+   */
+  readonly runsPerLargeValues: number;
+  /**
+   * One in `runsPerHighLoad` schedules simulates high load: a node handles all messages that arrived during a disk
+   * write as one batch, and combines its replies. 0 means never.
+   */
+  readonly runsPerHighLoad: number;
+  /** With a value of n, 1 in n schedules adds permanent faults once the temporary ones have ended. 0 means never. */
+  readonly runsPerPermanentFault: number;
+  /** One schedule in this many ends with just enough nodes running to form the quorums. 0 means never. */
+  readonly runsPerMinimalQuorum: number;
+  /** Whether some nodes may stay down after the cluster has healed, as long as quorums remain. */
+  readonly canLeaveNodesDown: boolean;
+};
+
+export const defaultLogProfile: LogFaultProfile = {
+  ...defaultProfile,
+  faults: [
+    ...(['kill', 'kill', 'restart', 'restart', 'pause', 'pause', 'loss', 'crash', 'crash', 'wipe'] as const),
+    ...(['cut', 'mute', 'mute', 'partition', 'partition', 'operate', 'operate', 'operate'] as const),
+    ...(['change', 'change'] as const),
+  ],
+  victims: 'anyone',
+  faultsMax: 16,
+  faultPhaseDurationsMs: [400, 1000, 2500],
+  linkCutMaxMs: 1200,
+  restartDelayMaxMs: 1500,
+  delayMaxMsChoices: [0, 0, 20, 100],
+  windowChoices: [4, 5, 8],
+  batchMaxChoices: [1, 2, 4],
+  snapshotEveryChoices: [3, 5, 8],
+  runsPerLargeValues: 12,
+  runsPerHighLoad: 4,
+  runsPerPermanentFault: 3,
+  runsPerMinimalQuorum: 3,
+  runsPerDistantNodes: 0,
+  canLeaveNodesDown: true,
+};

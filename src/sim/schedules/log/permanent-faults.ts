@@ -1,0 +1,351 @@
+/**
+ * Permanent faults of a replicated log. They begin after all random faults have ended. They test that the protocol
+ * makes progress even if the cluster never becomes fault-free. Examples:
+ * - Some links stay cut in one direction.
+ * - Only as many members remain as a quorum needs.
+ * - All links are slow.
+ */
+import { isolationRules } from '../../../faults/rules.js';
+import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
+import { replicasOf } from '../../../paxos/log-settings.js';
+import type { Random } from '../../../faults/random.js';
+import { type FaultRule, noFault } from '../../../faults/settings.js';
+import { diskOf, hasDisk, isUp } from '../../world/nodes.js';
+import { pick, setRules } from '../faults.js';
+import { configurationsInUse, findVoterWithoutLeader, canFormQuorums, membersWithOriginalDisk } from './voters.js';
+import { faultMessageTypes, type LogFaultContext } from './log-faults.js';
+import { configurationAfterChange, type Membership, addDiskIds } from '../../../paxos/log/membership/membership.js';
+import { stopNodesExcept } from '../fewest-nodes.js';
+
+/**
+ * Injects a fault that never ends. Returns the nodes that must still finish their work, or null if this log cannot have
+ * the fault.
+ */
+type PermanentFault = (
+  logFaultContext: LogFaultContext,
+  healthyNodes: ReadonlySet<NodeId>,
+  random: Random,
+) => ReadonlySet<NodeId> | null;
+
+/**
+ * Begins a random permanent fault, and lets clients send more requests. The cluster must have recovered first: every
+ * earlier request is answered, and all nodes follow the same leader.
+ */
+export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNodes, random) =>
+  canProposeOperations(logFaultContext, healthyNodes)
+    ? pick(random, [
+        muteReplica,
+        keepFewestMembers,
+        keepLinksToHub,
+        slowAllLinks,
+        cutClientFromLeader,
+        limitClientToLeader,
+      ])(logFaultContext, healthyNodes, random)
+    : null;
+
+const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): boolean =>
+  logFaultContext.preset.configuration.clients.some((client) => healthyNodes.has(client)) &&
+  dataOperationsOf(logFaultContext).length > 0;
+
+/**
+ * Pauses the leader, and then cuts off members until a bare quorum is left. A client then asks to remove a member of
+ * that quorum. When the leader resumes, it may read this request together with replies that were sent before the cut.
+ * Call this function only when every earlier request is answered.
+ */
+export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress, preset } = logFaultContext;
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const [serving, ...others] = configurationsInUse(world, progress);
+  if (
+    !canProposeOperations(logFaultContext, healthyNodes) ||
+    leader === null ||
+    serving === undefined ||
+    others.length > 0
+  )
+    return null;
+  const voters = membersWithOriginalDisk(world, serving).filter((node) => healthyNodes.has(node) && node !== leader);
+  const isMember = membersWithOriginalDisk(world, serving).includes(leader);
+  const needed = Math.max(serving.quorums.phase1, serving.quorums.phase2) - (isMember ? 1 : 0);
+  const [leaver, ...stay] = voters.splice(0, needed);
+  if (leaver === undefined || voters.length === 0) return null;
+  const asker = pick(
+    random,
+    preset.configuration.clients.filter((node) => healthyNodes.has(node)),
+  );
+  proposeOperations(logFaultContext, healthyNodes, random);
+  advanceTime(logFaultContext, random.between(0, 100));
+  world.act({ type: 'pause', node: leader });
+  advanceTime(logFaultContext, random.between(0, 100));
+  setRules(logFaultContext, [...logFaultContext.rules, ...voters.flatMap(isolationRules)]);
+  world.propose(asker, `members remove ${pick(random, [leaver, ...stay])}`, leader);
+  advanceTime(logFaultContext, random.between(0, 3000));
+  // The client that requested the membership change restarts, since the change may never complete. After the restart,
+  // the client no longer waits for the answer.
+  world.act({ type: 'restart', node: asker, wipe: false });
+  world.act({ type: 'resume', node: leader });
+  const remaining = new Set([...healthyNodes].filter((node) => !voters.includes(node)));
+  proposeOperations(logFaultContext, remaining, random);
+  return remaining;
+};
+
+/**
+ * Isolates a replica for a while. Afterwards one of its links, usually to the leader, keeps losing messages in one
+ * direction: either all messages, or those of one type.
+ */
+const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress, logSettings } = logFaultContext;
+  const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const deaf = leader !== null && random.between(0, 3) > 0 ? leader : pick(random, replicas);
+  const others = replicas.filter((node) => node !== deaf && node !== leader);
+  if (others.length === 0) return null;
+  const mute = pick(random, others);
+  const serving = configurationsInUse(world, progress);
+  const isDispensable = (node: NodeId): boolean =>
+    canFormQuorums(world, serving, (other) => healthyNodes.has(other) && other !== node);
+  if (!isDispensable(mute) || !isDispensable(deaf)) return null;
+  const { rules } = logFaultContext;
+  setRules(logFaultContext, [...rules, ...isolationRules(mute)]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  advanceTime(logFaultContext, random.between(0, 1500));
+  const link = random.between(0, 3) > 0 ? { from: mute, to: deaf } : { from: deaf, to: mute };
+  const types = random.between(0, 1) === 0 ? null : [pick(random, faultMessageTypes)];
+  setRules(logFaultContext, [...rules, { ...noFault, ...link, types, lossRatio: 1 }]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return healthyNodes;
+};
+
+/**
+ * Cuts off all replicas except the leader and a phase-2 quorum. The remaining members can decide slots, but are too few
+ * to elect a leader. The leader is then isolated for a while, and must resume deciding slots once it is reachable.
+ */
+const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress, logSettings } = logFaultContext;
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const [serving, ...others] = configurationsInUse(world, progress);
+  if (leader === null || serving === undefined || others.length > 0 || progress.appliedSlots <= serving.from)
+    return null;
+  const { phase1, phase2 } = serving.quorums;
+  const voters = membersWithOriginalDisk(world, serving).filter((node) => healthyNodes.has(node));
+  const isMember = voters.includes(leader);
+  const stay = voters.filter((node) => node !== leader).slice(0, isMember ? phase2 - 1 : phase2);
+  if (stay.length + (isMember ? 1 : 0) < phase2 || phase2 >= phase1 || stay.length === 0) return null;
+  const gone = replicasOf(logSettings).filter((node) => node !== leader && !stay.includes(node));
+  // Cancels any planned crash of the leader. The remaining members are fewer than a phase-1 quorum, so they could not
+  // elect another leader.
+  world.act({ type: 'plan-crash', node: leader, crash: null });
+  const rules = [...logFaultContext.rules, ...gone.flatMap(isolationRules)];
+  setRules(logFaultContext, [...rules, ...isolationRules(leader)]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  advanceTime(logFaultContext, random.between(0, 4000));
+  setRules(logFaultContext, rules);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return new Set([...healthyNodes].filter((node) => !gone.includes(node)));
+};
+
+/** Cuts some links between members in one direction. One member keeps working links to all the others. */
+const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress, logSettings } = logFaultContext;
+  const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
+  const serving = configurationsInUse(world, progress);
+  const centres = replicas.filter((node) =>
+    serving.every((each) => membersWithOriginalDisk(world, each).includes(node)),
+  );
+  if (centres.length === 0) return null;
+  const centre = pick(random, centres);
+  const others = replicas.filter((node) => node !== centre);
+  const cuts = others.flatMap((from) =>
+    others
+      .filter((to) => to !== from && random.between(0, 1) === 0)
+      .map((to): FaultRule => ({ ...noFault, from, to, lossRatio: 1 })),
+  );
+  setRules(logFaultContext, [...logFaultContext.rules, ...cuts]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return healthyNodes;
+};
+
+/** Cuts the link between a client and the leader in one direction or in both. */
+const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const client = pick(
+    random,
+    logFaultContext.preset.configuration.clients.filter((node) => healthyNodes.has(node)),
+  );
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  if (leader === null) return null;
+  const there: FaultRule = { ...noFault, from: client, to: leader, lossRatio: 1 };
+  const back: FaultRule = { ...noFault, from: leader, to: client, lossRatio: 1 };
+  setRules(logFaultContext, [...logFaultContext.rules, ...pick(random, [[there], [back], [there, back]])]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  return healthyNodes;
+};
+
+/**
+ * For a while, drops all messages from the replicas to one client. Then only the link from the leader heals. By then
+ * the client may have turned to another replica, which forwards its requests to the leader. Results that come back
+ * through that replica are still lost.
+ */
+const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { logSettings, preset } = logFaultContext;
+  const client = pick(
+    random,
+    preset.configuration.clients.filter((node) => healthyNodes.has(node)),
+  );
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  if (leader === null) return null;
+  const { rules } = logFaultContext;
+  const mute = replicasOf(logSettings).map((from): FaultRule => ({ ...noFault, from, to: client, lossRatio: 1 }));
+  setRules(logFaultContext, [...rules, ...mute]);
+  proposeOperations(logFaultContext, healthyNodes, random);
+  advanceTime(logFaultContext, random.between(0, 8000));
+  setRules(logFaultContext, [...rules, ...mute.filter(({ from }) => from !== leader)]);
+  return healthyNodes;
+};
+
+/** Slows down every link. Then the leader stops for good, if the others can form quorums without it. */
+const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => {
+  const { world, progress } = logFaultContext;
+  const delay = random.between(20, 400);
+  const leader = leaderOf(logFaultContext, healthyNodes);
+  const remaining = new Set([...healthyNodes].filter((node) => node !== leader));
+  const isDispensable = canFormQuorums(world, configurationsInUse(world, progress), (node) => remaining.has(node));
+  const gone = leader !== null && isDispensable ? isolationRules(leader) : [];
+  setRules(logFaultContext, [...logFaultContext.rules, { ...noFault, delayMinMs: delay, delayMaxMs: delay }, ...gone]);
+  proposeOperations(logFaultContext, remaining, random);
+  return isDispensable ? remaining : healthyNodes;
+};
+
+/** Returns the leader that all voters follow. Returns null if that leader has just stopped or is not healthy. */
+function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): NodeId | null {
+  const remain = (node: NodeId): boolean => healthyNodes.has(node);
+  const voter = progress.configurations.at(-1)?.members.find(({ node }) => remain(node))?.node;
+  const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
+  if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
+  const leader = nodeOfMemberId(ballot.node);
+  // If the leader has restarted, the other members still report its old ballot for a short time.
+  const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
+  return healthyNodes.has(leader) && leads ? leader : null;
+}
+
+/** Leaves out membership changes, since they may have to wait for a node that is gone. */
+const dataOperationsOf = ({ operations }: LogFaultContext): readonly string[] =>
+  operations.filter((operation) => !operation.startsWith('members'));
+
+function proposeOperations(logFaultContext: LogFaultContext, healthyNodes: ReadonlySet<NodeId>, random: Random): void {
+  const clients = logFaultContext.preset.configuration.clients.filter((client) => healthyNodes.has(client));
+  for (let more = random.between(1, 8); more > 0; more--) {
+    logFaultContext.world.propose(pick(random, clients), pick(random, dataOperationsOf(logFaultContext)), null);
+  }
+}
+
+function advanceTime({ world }: LogFaultContext, ms: number): void {
+  world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
+}
+
+// The final phase of a schedule permanently stops as many members as the quorums can spare. The cluster must still
+// answer new requests, including the request to remove the stopped members.
+
+/**
+ * Chooses at random the nodes that survive the final phase. Returns null if the cluster needs every node. Also returns
+ * null if a client's workload contains a membership change, which might wait forever for a stopped node to join.
+ */
+export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {
+  const { world, progress, nodes, logSettings, operations } = logFaultContext;
+  const serving = configurationsInUse(world, progress);
+  if (serving.length === 0 || operations.some((text) => text.startsWith('members'))) return null;
+  const survivors = new Set(nodes);
+  const candidates = [...replicasOf(logSettings)];
+  while (candidates.length > 0) {
+    const [node] = candidates.splice(random.between(0, candidates.length - 1), 1);
+    if (node === undefined) break;
+    survivors.delete(node);
+    const remain = (other: NodeId): boolean => survivors.has(other);
+    // A non-member is stopped only half of the time.
+    const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
+    const isDispensable =
+      canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&
+      (isMember || random.between(0, 1) === 0);
+    if (!isDispensable || !nodes.some((other) => survivors.has(other) && progress.knowsMembers(other)))
+      survivors.add(node);
+  }
+  return survivors.size < nodes.length ? survivors : null;
+}
+
+/**
+ * Returns every configuration that may still result from the pending membership changes. A stopped leader may have
+ * proposed these changes in any order.
+ */
+function possibleConfigurations({ world, progress, logSettings }: LogFaultContext): readonly MemberConfiguration[] {
+  const { configurations, requestedChanges } = progress;
+  const [first, newest] = [configurations[0], configurations.at(-1)];
+  if (first === undefined || newest === undefined) return [];
+  const disks = new Map(replicasOf(logSettings).map((node) => [node, diskOf(world.nodes, node).id]));
+  const found: MemberConfiguration[] = [];
+  const applyChanges = (from: MemberConfiguration, changes: readonly string[], depth: number): void => {
+    const membership: Membership = {
+      slotWindow: logSettings.window,
+      initialQuorums: first.quorums,
+      configurations: [from],
+      additionCountByNode: new Map(),
+    };
+    for (const change of depth === 0 ? [] : changes) {
+      const after = configurationAfterChange(membership, addDiskIds(change, disks));
+      if (after === null) continue;
+      found.push(after);
+      applyChanges(
+        after,
+        changes.filter((other) => other !== change),
+        depth - 1,
+      );
+    }
+  };
+  applyChanges(newest, requestedChanges, membershipChangesMax);
+  return found;
+}
+
+const membershipChangesMax = 3;
+
+export function stopReplicasExcept(
+  logFaultContext: LogFaultContext,
+  survivors: ReadonlySet<NodeId>,
+  random: Random,
+): void {
+  const { progress, world, preset } = logFaultContext;
+  stopNodesExcept(logFaultContext, random, {
+    survivors,
+    mayRestart: () => true,
+    eventCounters: [() => progress.electionCount, () => progress.snapshotCount],
+  });
+  const clients = preset.configuration.clients.filter((client) => survivors.has(client));
+  // A client that requested a membership change may wait for a stopped node. After a restart it no longer waits.
+  for (const node of clients) {
+    if (progress.isChangingMembers || random.between(0, 3) === 0) world.act({ type: 'restart', node, wipe: false });
+  }
+  proposeFromClients(logFaultContext, clients, random);
+}
+
+/** Requests a further operation from each client. */
+export function proposeFromClients(
+  { world, operations }: LogFaultContext,
+  clients: readonly NodeId[],
+  random: Random,
+): void {
+  for (const client of clients) {
+    for (let more = random.between(1, 4); more > 0; more--) world.propose(client, pick(random, operations), null);
+  }
+}
+
+/**
+ * Returns the command that removes the stopped members. Returns null if no member is stopped, or if the others cannot
+ * continue alone.
+ */
+export function memberRemovalCommand(
+  { world, progress }: LogFaultContext,
+  survivors: ReadonlySet<NodeId>,
+): string | null {
+  const newest = progress.configurations.at(-1);
+  if (newest === undefined || progress.isChangingMembers) return null;
+  const gone = newest.members.filter(({ node, disk }) => !survivors.has(node) || !hasDisk(world.nodes, node, disk));
+  if (gone.length === 0 || gone.length === newest.members.length) return null;
+  return `members ${gone.map(({ node }) => `remove ${node}`).join(' ')}`;
+}

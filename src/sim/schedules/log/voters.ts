@@ -1,0 +1,90 @@
+/**
+ * Tells which replicas of a simulated log may vote, and how many more voters the log can afford to lose. Random faults
+ * never take away a quorum for good.
+ */
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
+import { hasDisk } from '../../world/nodes.js';
+import type { World } from '../../world/world.js';
+import type { LogProgress } from './progress.js';
+
+/** Returns the members that still have the disk with which they were admitted. */
+export const membersWithOriginalDisk = ({ nodes }: World, { members }: MemberConfiguration): readonly NodeId[] =>
+  members.filter(({ node, disk }) => hasDisk(nodes, node, disk)).map(({ node }) => node);
+
+/**
+ * Returns a voter that does not follow the latest leader yet, and so cannot take part. Returns undefined if there is
+ * none. Only voters for which `remain` returns true are considered.
+ */
+export function findVoterWithoutLeader(
+  world: World,
+  progress: LogProgress,
+  remain: (node: NodeId) => boolean,
+): NodeId | undefined {
+  const newest = progress.configurations.at(-1);
+  const voters = newest === undefined ? [] : membersWithOriginalDisk(world, newest).filter(remain);
+  const rounds = voters.map((node) => progress.leaderBallotAt(node)?.round ?? -1);
+  const latest = Math.max(...rounds);
+  return voters.find((_, place) => rounds[place] !== latest);
+}
+
+/**
+ * Returns the newest configuration and the older ones that are still in use. The old members are needed until the new
+ * members have applied every slot before the membership change.
+ */
+export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
+  const { configurations } = progress;
+  const newest = configurations.at(-1);
+  if (newest === undefined) return [];
+  const lowest = Math.min(...membersWithOriginalDisk(world, newest).map((node) => progress.appliedStateOf(node).slot));
+  return configurations.filter((_, place) => (configurations[place + 1]?.from ?? lowest + 1) > lowest);
+}
+
+/** Whether the remaining nodes can form both quorums of each configuration. */
+export function canFormQuorums(
+  world: World,
+  configurations: readonly MemberConfiguration[],
+  remain: (node: NodeId) => boolean,
+): boolean {
+  return configurations.every((configuration) => {
+    const { phase1, phase2 } = configuration.quorums;
+    return membersWithOriginalDisk(world, configuration).filter(remain).length >= Math.max(phase1, phase2);
+  });
+}
+
+/**
+ * Whether the log survives if this node loses its disk. Returns false during a membership change, and before the log
+ * has members.
+ */
+export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
+  const serving = configurationsInUse(world, progress);
+  if (progress.isChangingMembers || serving.length === 0) return false;
+  // Only replicas that already know the members count towards the quorums. With too few of these replicas, the log
+  // would stall for good, since it is bootstrapped only once.
+  return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
+}
+
+export type MemberChange = {
+  readonly add: readonly NodeId[];
+  readonly remove: readonly NodeId[];
+  /** The requested quorum sizes. Null if they follow from the number of members. */
+  readonly quorums?: QuorumSizes | null;
+};
+
+/** Whether the change leaves enough voting members for a phase-1 quorum and a phase-2 quorum. */
+export function canChangeMembers(
+  world: World,
+  { configurations }: LogProgress,
+  { add, remove, quorums }: MemberChange,
+): boolean {
+  const newest = configurations.at(-1);
+  if (newest === undefined) return false;
+  const size = newest.members.length - remove.length + add.length;
+  if (size === 0) return false;
+  // The request may give the quorum sizes. If it does not, a change that keeps the number of members also keeps the old
+  // sizes, and any other change uses majorities.
+  const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
+  const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
+  return stand >= Math.max(phase1, phase2);
+}

@@ -1,0 +1,73 @@
+/**
+ * A profile lists the faults and settings from which a random schedule picks. To make an entry twice as likely, list it
+ * twice. The default profile is for general use. Other profiles make one kind of fault common.
+ */
+
+import type { FaultRule } from '../../faults/settings.js';
+
+type SingleDecreeFaultName = 'kill' | 'restart' | 'pause' | 'loss' | 'propose' | 'decree' | 'cut' | 'partition';
+
+/** A fault profile for clusters that decide single decrees. */
+export type SingleDecreeFaultProfile = NetworkFaultProfile & {
+  readonly faults: readonly SingleDecreeFaultName[];
+  /** The nodes that the faults hit. Null: any node, but proposers and acceptors more often than others. */
+  readonly victims: 'proposers' | 'acceptors' | null;
+  /** How often a schedule may lose its quorum. For example, 20 means one schedule in twenty. */
+  readonly runsPerQuorumLoss: number;
+  /**
+   * The entry 'decree' in `faults` does nothing once this many decrees exist. A long schedule can still have more,
+   * since every new round of faults opens a decree too.
+   */
+  readonly decreesMax: number;
+  readonly storageChoices: readonly ('memory' | 'disk')[];
+};
+
+/** Network faults, and how long they last. */
+export type NetworkFaultProfile = {
+  /** Maximum number of faults in one phase. Each phase draws a random number up to this limit. */
+  readonly faultsMax: number;
+  /** Possible lengths of a phase with random faults. */
+  readonly faultPhaseDurationsMs: readonly number[];
+  /** The longest time that a link stays cut. */
+  readonly linkCutMaxMs: number;
+  /** The longest time that a node stays down. */
+  readonly restartDelayMaxMs: number;
+  /** Maximum duration of a partition. */
+  readonly partitionMaxMs: number;
+  readonly lossRatios: readonly number[];
+  readonly duplicateRatios: readonly number[];
+  readonly delayMaxMsChoices: readonly number[];
+  /** Possible values for the maximum delay of a message that no fault affects. */
+  readonly baseDelayMaxMsChoices: readonly number[];
+  /**
+   * How often a schedule makes every message slow, as if all nodes were far apart. For example, 12 means one schedule
+   * in twelve. 0 means never.
+   */
+  readonly runsPerDistantNodes: number;
+  readonly syncMaxMs: number;
+  /** Rules that apply in every phase with random faults, in addition to the random rules. */
+  readonly fixedRules: readonly FaultRule[];
+};
+
+export const defaultProfile: SingleDecreeFaultProfile = {
+  faults: [
+    ...(['kill', 'kill', 'restart', 'restart', 'pause', 'pause', 'loss', 'propose', 'decree', 'decree'] as const),
+    ...(['cut', 'cut', 'partition'] as const),
+  ],
+  victims: null,
+  runsPerQuorumLoss: 20,
+  faultsMax: 24,
+  decreesMax: 8,
+  faultPhaseDurationsMs: [200, 600, 2000],
+  linkCutMaxMs: 800,
+  restartDelayMaxMs: 1500,
+  partitionMaxMs: 800,
+  lossRatios: [0, 0, 0.05, 0.1, 0.2, 0.3],
+  duplicateRatios: [0, 0, 0.1, 0.5],
+  delayMaxMsChoices: [0, 0, 20, 100, 400],
+  baseDelayMaxMsChoices: [2, 10, 40],
+  runsPerDistantNodes: 12,
+  syncMaxMs: 6,
+  storageChoices: ['memory', 'disk', 'disk', 'disk', 'disk'],
+  fixedRules: [],
+};

@@ -1,0 +1,182 @@
+/**
+ * The rounds of every random schedule. Each round has two phases: random faults, then a healed cluster that must finish
+ * its work in bounded time. The protocols differ in their faults, in the nodes that stay healthy, and in the work.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import { allNodes } from '../../paxos/configuration.js';
+import type { Pace } from '../../faults/pace.js';
+import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
+import type { Preset } from '../../schema/preset.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import type { WorldOptions } from '../world/nodes.js';
+import type { NetworkFaultProfile } from './profile.js';
+import { scheduleRestart, drawFaultRules, healCluster, pick, setRules, type FaultContext } from './faults.js';
+import { createWorld, type World } from '../world/world.js';
+
+/** The work of a cluster after the faults. */
+type WorkReport = {
+  /** Number of decrees, or of slots of a log. */
+  readonly decrees: number;
+  /** Whether all work must be finished: enough nodes are left, and a client has asked for something. */
+  readonly mustFinish: boolean;
+  /** Describes the finished work, as in "decree 3 was decided". */
+  readonly finishedWork: string;
+  /** Says which work is missing; null if all is finished. */
+  readonly unfinishedWork: string | null;
+};
+
+export type ScheduleOutcome = WorkReport & {
+  readonly events: number;
+  /** The time of the outcome in words, such as "120 ms after the faults stopped". */
+  readonly whenText: string;
+};
+
+/**
+ * Adds the event count and the elapsed time to the report `work`. `sinceMs` is the time at which the faults stopped.
+ * The nodes in `gone` have stopped for good.
+ */
+export function phaseOutcome(
+  world: World,
+  sinceMs: number,
+  work: WorkReport,
+  gone: readonly NodeId[] = [],
+): ScheduleOutcome {
+  const lost = gone.length === 0 ? '' : `, with node ${gone.join(' and node ')} permanently down`;
+  const whenText = `${world.nowMs() - sinceMs} ms after the faults stopped${lost}`;
+  return { ...work, events: world.eventCount(), whenText };
+}
+
+export const hasFailed = ({ mustFinish, unfinishedWork }: ScheduleOutcome): boolean =>
+  mustFinish && unfinishedWork !== null;
+
+export type ProtocolSchedule<Context extends FaultContext> = {
+  readonly random: Random;
+  /** The preset with the random settings of this schedule. */
+  readonly preset: Preset;
+  readonly profile: NetworkFaultProfile;
+  /** Processes each record, before anything else reads it. */
+  fold(record: TraceRecord): void;
+  /** Extends the common `FaultContext` to this protocol's own `Context`. */
+  faultContextOf(faultContext: FaultContext): Context;
+  injectFault(faultContext: Context): void;
+  /**
+   * Whether, after a planned crash, the node restarts during the phase of random faults. Otherwise it restarts when the
+   * cluster heals.
+   */
+  readonly restartsDuringFaults: boolean;
+  /** Chooses at random the nodes that are healthy once the faults have ended. */
+  drawHealthyNodes(faultContext: Context): ReadonlySet<NodeId>;
+  awaitRecovery(faultContext: Context, healthyNodes: ReadonlySet<NodeId>): ScheduleOutcome;
+  /** Called between two rounds of faults, so that the cluster has something new to decide. */
+  openNextDecree?(faultContext: Context): void;
+  proposeMore?(faultContext: Context): void;
+  readonly faultRoundsMax: number;
+  /** An extra phase that runs last, if every round has succeeded. */
+  readonly finalPhase?: FinalPhase<Context>;
+};
+
+/** One more phase of faults, after which some nodes stop for good and the others must continue. */
+export type FinalPhase<Context extends FaultContext> = {
+  /** Chooses at random the nodes that survive. Returns null if no node can be spared. */
+  drawSurvivors(faultContext: Context): ReadonlySet<NodeId> | null;
+  awaitSurvivorRecovery(faultContext: Context, survivors: ReadonlySet<NodeId>): ScheduleOutcome;
+};
+
+export const eventsMax = 200_000;
+
+/**
+ * Returns the limits for the phase after the faults. If the cluster can finish its work, the time limit is several
+ * times longer than any timeout. Otherwise only safety is checked, and a few seconds are enough.
+ */
+export const recoveryLimits = (
+  world: World,
+  canFinish: boolean,
+): { readonly atMs: number; readonly events: number } => ({
+  atMs: world.nowMs() + (canFinish ? 60_000 : 5_000),
+  events: world.eventCount() + eventsMax,
+});
+
+/**
+ * Whether the schedule ends with only as many nodes as a quorum needs. One in `runsPerMinimalQuorum` schedules does; 0
+ * means never. The choice uses a separate hash of the seed, so it does not shift the other random choices.
+ */
+export const endsWithMinimalQuorum = (seed: number, runsPerMinimalQuorum: number): boolean =>
+  runsPerMinimalQuorum > 0 && hashNumbers(seed, 0x5ba2) % runsPerMinimalQuorum === 0;
+
+export function runFaultRounds<Context extends FaultContext>(
+  options: WorldOptions & { readonly eventsMin?: number },
+  schedule: ProtocolSchedule<Context>,
+): ScheduleOutcome {
+  const { random, preset, profile } = schedule;
+  let onExit: (node: NodeId) => void = () => {};
+  const onRecord = (record: TraceRecord): void => {
+    schedule.fold(record);
+    options.onRecord(record);
+    if (record.kind === 'process' && record.event.type === 'exited') onExit(record.subject);
+  };
+  const pace = drawPace(options.seed, random, profile);
+  const world = createWorld({ ...options, preset, onRecord, pace, syncMaxMs: profile.syncMaxMs });
+  const nodes = allNodes(preset.configuration);
+  const faultContext = schedule.faultContextOf({
+    world,
+    random,
+    preset,
+    profile,
+    nodes,
+    rules: preset.rules,
+    partitionGroups: [],
+  });
+  for (let round = 1; ; round++) {
+    onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
+    injectFaults(faultContext, schedule.injectFault);
+    const healthyNodes = schedule.drawHealthyNodes(faultContext);
+    // A planned crash may also happen after the cluster has healed. Then the node restarts.
+    onExit = (node) => {
+      if (healthyNodes.has(node)) scheduleRestart(faultContext, node);
+    };
+    healCluster(faultContext, healthyNodes);
+    const outcome = schedule.awaitRecovery(faultContext, healthyNodes);
+    const isOver = outcome.events >= (options.eventsMin ?? 0) || round === schedule.faultRoundsMax;
+    const { finalPhase } = schedule;
+    if (hasFailed(outcome) || (isOver && finalPhase === undefined)) return outcome;
+    schedule.openNextDecree?.(faultContext);
+    setRules(faultContext, drawFaultRules(random, profile));
+    schedule.proposeMore?.(faultContext);
+    if (!isOver || finalPhase === undefined) continue;
+    onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
+    injectFaults(faultContext, schedule.injectFault);
+    const survivors = finalPhase.drawSurvivors(faultContext);
+    onExit = (node) => {
+      if (survivors?.has(node) === true) scheduleRestart(faultContext, node);
+    };
+    return survivors === null ? outcome : finalPhase.awaitSurvivorRecovery(faultContext, survivors);
+  }
+}
+
+/**
+ * Chooses random delays for the network. In some schedules all nodes are far apart, even after the cluster has healed.
+ */
+function drawPace(
+  seed: number,
+  random: Random,
+  { baseDelayMaxMsChoices, runsPerDistantNodes }: NetworkFaultProfile,
+): Pace {
+  const [hopMinMs, hopMaxMs] = [random.between(0, 2), pick(random, baseDelayMaxMsChoices)];
+  const distance = seededRandom(hashNumbers(seed, 0xfa2));
+  const isFar = runsPerDistantNodes > 0 && distance.between(1, runsPerDistantNodes) === 1;
+  const farMs = isFar ? pick(distance, [80, 200, 600]) : 0;
+  return { baseDelayMinMs: farMs + hopMinMs, baseDelayMaxMs: farMs + hopMaxMs, timeScale: 1 };
+}
+
+function injectFaults<Context extends FaultContext>(
+  faultContext: Context,
+  injectFault: (faultContext: Context) => void,
+): void {
+  const { world, random, profile } = faultContext;
+  const chaosMs = pick(random, profile.faultPhaseDurationsMs);
+  const sinceMs = world.nowMs();
+  for (let remaining = random.between(0, profile.faultsMax); remaining > 0; remaining--) {
+    world.schedule(sinceMs + random.between(0, chaosMs), () => injectFault(faultContext));
+  }
+  world.runUntil(() => false, { atMs: sinceMs + chaosMs, events: world.eventCount() + eventsMax });
+}

@@ -1,0 +1,96 @@
+/** Runs seeds one at a time and adds up their results. A seed can be repeated to check that it is deterministic. */
+import type { TraceRecord } from '../../schema/trace.js';
+import type { SeedRunOptions } from './run-seed.js';
+import { hashRandomRun, runJudgedWalk, runQuickWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';
+import { createCoverageCounter } from './coverage-goals.js';
+
+export type SeedFailure = {
+  readonly seed: number;
+  readonly trial: SeedResult;
+  /** Hash of the second run if it differs from the hash of the first run; otherwise null. */
+  readonly otherHash: string | null;
+};
+
+export type SeedsReport = {
+  readonly seeds: number;
+  readonly events: number;
+  /** The fewest events that any seed produced; null if no seed has run yet. */
+  readonly fewestEvents: number | null;
+  readonly decrees: number;
+  readonly repeated: number;
+  /** Failures in ascending order of the seeds. */
+  readonly failures: readonly SeedFailure[];
+  /**
+   * Coverage counts, by name. With random faults, each count is the number of seeds that reached a coverage goal. With
+   * random walks, each count says how often one kind of receiver got one kind of message.
+   */
+  readonly sightings: { readonly [name: string]: number };
+};
+
+export const emptyReport: SeedsReport = {
+  seeds: 0,
+  events: 0,
+  fewestEvents: null,
+  decrees: 0,
+  repeated: 0,
+  failures: [],
+  sightings: {},
+};
+
+/**
+ * Runs a seed with random faults. With `isRepeated`, the seed runs twice and the hashes of both traces are compared.
+ */
+export function runSeed(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
+  const coverageGoals = createCoverageCounter();
+  const onRecord = (record: TraceRecord): void => coverageGoals.fold(record);
+  const quick = runWithRandomFaults({ ...options, onRecord }, { isHashed: isRepeated, findsBlockedReason: false });
+  const trial = quick.outcome.state === 'failed' ? { ...quick, stuck: findBlockedReason(options) } : quick;
+  const again = isRepeated ? hashRandomRun(options) : trial.hash;
+  const otherHash = again === trial.hash ? null : again;
+  const { events, decrees } = trial;
+  const { seed } = options;
+  const isFailed = otherHash !== null || trial.verdict.state !== 'holds' || trial.outcome.state === 'failed';
+  const failures = isFailed ? [{ seed, trial, otherHash }] : [];
+  const repeated = isRepeated ? 1 : 0;
+  return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageGoals.counts() };
+}
+
+/** Runs a random walk. With `isRepeated`, runs it two more times with the full checker, and compares the two traces. */
+export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
+  const { seed } = options;
+  const { seedResult: quick, coverageCounts } = runQuickWalk(options);
+  const judged = (): SeedResult =>
+    runJudgedWalk({ ...options, onRecord: () => {} }, { isHashed: true, findsBlockedReason: false });
+  const trial = isRepeated ? judged() : quick;
+  const again = isRepeated ? judged().hash : trial.hash;
+  const otherHash = again === trial.hash ? null : again;
+  const isFailed = otherHash !== null || trial.verdict.state !== 'holds' || trial.outcome.state === 'failed';
+  const { events, decrees } = quick;
+  const failures = isFailed ? [{ seed, trial, otherHash }] : [];
+  const repeated = isRepeated ? 1 : 0;
+  return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageCounts };
+}
+
+/**
+ * Returns the reason why nothing was decided. It runs the seed again, which is affordable because few seeds end without
+ * a decision.
+ */
+const findBlockedReason = (options: Omit<SeedRunOptions, 'onRecord'>): string | null =>
+  runWithRandomFaults({ ...options, onRecord: () => {} }, { isHashed: false, findsBlockedReason: true }).stuck;
+
+export function addReports(one: SeedsReport, other: SeedsReport): SeedsReport {
+  const sightings: { [name: string]: number } = { ...one.sightings };
+  for (const [name, count] of Object.entries(other.sightings)) sightings[name] = (sightings[name] ?? 0) + count;
+  return {
+    seeds: one.seeds + other.seeds,
+    events: one.events + other.events,
+    fewestEvents: minOrNull(one.fewestEvents, other.fewestEvents),
+    decrees: one.decrees + other.decrees,
+    repeated: one.repeated + other.repeated,
+    failures: [...one.failures, ...other.failures].sort((a, b) => a.seed - b.seed),
+    sightings,
+  };
+}
+
+const minOrNull = (a: number | null, b: number | null): number | null =>
+  a === null || b === null ? (a ?? b) : Math.min(a, b);

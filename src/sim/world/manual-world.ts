@@ -1,0 +1,289 @@
+/**
+ * A world without a clock: messages, timers and syncs wait until a command delivers, fires or completes them. Scenarios
+ * and the playground run in it, with the same nodes as the simulation.
+ */
+import type { Decree, NodeId } from '../../paxos/ballot.js';
+import { consensusNodes } from '../../paxos/configuration.js';
+import type { Timer } from '../../paxos/effect.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { Message } from '../../paxos/message.js';
+import { drawDeliveryDelays } from '../../faults/fate.js';
+import type { ReleaseAction } from '../../faults/held-messages.js';
+import { paces } from '../../faults/pace.js';
+import { isHeldByRule } from '../../faults/rules.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import { encodeDatagram, unknownDiskId } from '../../schema/datagram.js';
+import {
+  completeSync,
+  createNodes,
+  deliverDatagram,
+  diskOf,
+  expireTimer,
+  isDown,
+  nodeOfProcess,
+  releaseHeldMessage,
+  type SimulatedEnvironment,
+  type SimulatedNodes,
+  startAllNodes,
+  submitInput,
+  type WorldOptions,
+} from './nodes.js';
+import type { Datagram, DeliveryFault } from './process.js';
+
+export type PendingTimer = {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly timer: Timer;
+  /** The earliest time at which the timer may fire. */
+  readonly dueAtMs: number;
+};
+
+export type ManualWorld = {
+  readonly nodes: SimulatedNodes;
+  /** Messages in flight, in the order of sending. */
+  readonly inFlight: Datagram[];
+  /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
+  readonly timers: PendingTimer[];
+  /**
+   * Nodes whose disks sync only when the scenario says so. The value is the incarnation that waits for a sync, or null
+   * if the node has not asked for one.
+   */
+  readonly heldDisks: Map<NodeId, number | null>;
+  /** Faults that apply when a message is delivered. */
+  settings: FaultSettings;
+  /** Messages that a rule holds at their receivers, in the order of arrival. */
+  readonly heldMessages: Datagram[];
+  /** The clock of this world: one millisecond for each command so far. */
+  clockMs: number;
+  /** Number of forged messages so far. Each forged message gets a key from this number. */
+  injectedMessageCount: number;
+};
+
+/** The first step number of a forged message. No scenario has that many real steps. */
+const firstInjectedStep = 1_000_000;
+
+/** Whether a command forged the message. */
+export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
+
+/**
+ * Whether a node's message to itself stays in flight until a scenario command delivers it. This holds for all messages
+ * about a decree except client requests.
+ */
+const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
+
+export function createManualWorld(options: WorldOptions): ManualWorld {
+  const inFlight: Datagram[] = [];
+  const timers: PendingTimer[] = [];
+  const heldDisks = new Map<NodeId, number | null>();
+  const clock = { clockMs: 0 };
+  let sessions = 0;
+  const simulatedEnvironment: SimulatedEnvironment = {
+    nowMs: () => clock.clockMs,
+    sendDatagram: (datagram) => inFlight.push(datagram),
+    setTimer: (node, incarnation, timer, minMs) => {
+      // Each node has only one election timeout, so a new one replaces the previous one.
+      if (timer.type === 'election-timeout')
+        retainItems(timers, (each) => each.node !== node || each.timer.type !== 'election-timeout');
+      timers.push({ node, incarnation, timer, dueAtMs: clock.clockMs + minMs });
+    },
+    startSync: (node, incarnation) => {
+      if (heldDisks.has(node)) heldDisks.set(node, incarnation);
+      else completeSync(nodes, node, incarnation);
+    },
+    drawSession: () => ++sessions,
+  };
+  const nodes = createNodes({ ...options, isSentToSelf }, simulatedEnvironment);
+  startAllNodes(nodes);
+  const settings = { seed: options.seed, rules: [], groups: [] };
+  return Object.assign(clock, {
+    nodes,
+    inFlight,
+    timers,
+    heldDisks,
+    settings,
+    heldMessages: [],
+    injectedMessageCount: 0,
+  });
+}
+
+/**
+ * Ends the election for these nodes: each one receives the START message. Removes all other messages and timers of the
+ * election.
+ */
+export function skipElection(world: ManualWorld, nodes: Iterable<NodeId>): void {
+  const { configuration } = world.nodes.options.preset;
+  const leader = consensusNodes(configuration).at(-1);
+  if (leader === undefined) throw new RangeError('a cluster without nodes');
+  const { proposers, acceptors, learners } = configuration;
+  const message: Message = { type: 'start', election: 1, leader, roles: { proposers, acceptors, learners } };
+  const before = new Set(world.inFlight);
+  for (const node of nodes) submitInput(world.nodes, node, { type: 'message', from: leader, message });
+  retainItems(world.inFlight, (datagram) => before.has(datagram) && hasDecree(datagram.message));
+  retainItems(world.timers, ({ timer }) => 'decree' in timer);
+}
+
+const bootstrapMessageTypes: ReadonlySet<Message['type']> = new Set([
+  'join',
+  'bootstrap-probe',
+  'bootstrap-empty',
+  'join-reply',
+] as const);
+
+/**
+ * Bootstraps a log by delivering the messages between the initial members. No message of the bootstrap remains in
+ * flight.
+ */
+export function bootstrapCluster(world: ManualWorld): void {
+  const members = new Set(world.nodes.options.preset.configuration.log?.members);
+  const isFounding = ({ from, to, message }: Datagram): boolean =>
+    bootstrapMessageTypes.has(message.type) && members.has(from) && members.has(to);
+  for (let next = world.inFlight.find(isFounding); next !== undefined; next = world.inFlight.find(isFounding)) {
+    removeItem(world.inFlight, next);
+    deliverDatagram(world.nodes, next, null);
+  }
+  // A sole initial member probes the joining nodes before it bootstraps the log. They do not answer here, so we fire
+  // the member's 'join-resend' timer until it stops waiting.
+  const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
+  for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
+    removeItem(world.timers, next);
+    expireTimer(world.nodes, next.node, next.incarnation, next.timer);
+    next = world.timers.find(isAsking);
+  }
+  retainItems(world.inFlight, ({ message, to }) => message.type !== 'join-reply' && members.has(to));
+  retainItems(world.timers, (pending) => !isAsking(pending));
+}
+
+/**
+ * Forges a message: puts it into flight, although its sender may never have sent it. Without `fromDisk`, the message
+ * names the sender's current disk.
+ */
+export function injectMessage(
+  world: ManualWorld,
+  from: NodeId,
+  to: NodeId,
+  message: Message,
+  fromDisk: string | null = null,
+): Datagram {
+  const { nodes } = world;
+  const { clusterId, configurationDigest, peers, headerHasReceiverDisk } = nodes.sharedSettings;
+  const incarnation = nodes.byProcessKey.get(from)?.incarnation ?? 1;
+  const key = {
+    from: nodeOfProcess(from),
+    incarnation,
+    step: firstInjectedStep + world.injectedMessageCount++,
+    part: 0,
+  };
+  const toDisk = headerHasReceiverDisk ? (peers.get(to)?.disk ?? diskOf(nodes, to).id) : unknownDiskId;
+  const disk = fromDisk ?? diskOf(nodes, from).id;
+  const header = {
+    cluster: clusterId,
+    configurationDigest,
+    ...key,
+    disk,
+    to: nodeOfProcess(to),
+    toDisk,
+    type: message.type,
+  };
+  const datagram = { from, to, key, header, message, bytes: encodeDatagram(header, message) };
+  world.inFlight.push(datagram);
+  return datagram;
+}
+
+/** Delivers a message in flight. Returns false if the receiver has exited. */
+export function deliverMessage(world: ManualWorld, datagram: Datagram): boolean {
+  removeItem(world.inFlight, datagram);
+  world.clockMs++;
+  const fate = faultOnDelivery(world, datagram);
+  const isHeard = deliverDatagram(world.nodes, datagram, fate);
+  if (isHeard && fate?.fate === 'held') world.heldMessages.push(datagram);
+  return isHeard;
+}
+
+/** Returns the fault that affects the message now: it is lost or held. Returns null if it is delivered normally. */
+export function faultOnDelivery({ settings }: ManualWorld, { key, from, to, message }: Datagram): DeliveryFault | null {
+  const copy = { key: { ...key, from }, to, type: message.type };
+  if (drawDeliveryDelays(settings, paces.full, copy).length === 0) return { fate: 'lost', delayMs: 0 };
+  return isHeldByRule(settings, copy) ? { fate: 'held', delayMs: 0 } : null;
+}
+
+/** Releases a held message. Returns false if the message is not held, or its receiver is not running. */
+export function releaseMessage(world: ManualWorld, datagram: Datagram, how: ReleaseAction): boolean {
+  if (!releaseHeldMessage(world.nodes, datagram.to, datagram.key, how)) return false;
+  if (how === 'duplicate') world.heldMessages.push({ ...datagram });
+  else removeItem(world.heldMessages, datagram);
+  return true;
+}
+
+/**
+ * Discards held messages whose receiver has exited. If `restarted` names a node, that node counts as exited, although
+ * it is already running again.
+ */
+export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
+  retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));
+}
+
+export function dropMessage(world: ManualWorld, datagram: Datagram): void {
+  removeItem(world.inFlight, datagram);
+}
+
+/** Loses the message like `drop`, but the receiver records the loss in the trace, if it is running. */
+export function loseMessage(world: ManualWorld, datagram: Datagram): void {
+  removeItem(world.inFlight, datagram);
+  deliverDatagram(world.nodes, datagram, { fate: 'lost', delayMs: 0 });
+}
+
+/** Adds a copy of the message after all other messages in flight. */
+export function duplicateMessage(world: ManualWorld, datagram: Datagram): void {
+  world.inFlight.push({ ...datagram });
+}
+
+export function expirePendingTimer(world: ManualWorld, pending: PendingTimer): void {
+  removeItem(world.timers, pending);
+  expireTimer(world.nodes, pending.node, pending.incarnation, pending.timer);
+}
+
+/**
+ * Fires the timer that is due first, and advances the clock to its time. Returns false if no timer is due by `untilMs`.
+ */
+export function expireNextDueTimer(world: ManualWorld, untilMs: number): boolean {
+  let next: PendingTimer | undefined;
+  for (const pending of world.timers) if (next === undefined || pending.dueAtMs < next.dueAtMs) next = pending;
+  if (next === undefined || next.dueAtMs > untilMs) return false;
+  world.clockMs = Math.max(world.clockMs, next.dueAtMs);
+  expirePendingTimer(world, next);
+  return true;
+}
+
+/** Holds the syncs of this node: its writes become durable only when a command completes them. */
+export function holdDisk(world: ManualWorld, node: NodeId): void {
+  world.heldDisks.set(node, null);
+}
+
+/** Completes the pending sync of a node. Returns false if there is none. */
+export function completeHeldSync(world: ManualWorld, node: NodeId): boolean {
+  const incarnation = world.heldDisks.get(node) ?? null;
+  if (incarnation === null || isDown(world.nodes, node)) return false;
+  world.heldDisks.set(node, null);
+  completeSync(world.nodes, node, incarnation);
+  return true;
+}
+
+/** Removes timers of processes that have exited. */
+export function discardOldTimers(world: ManualWorld): void {
+  const { nodes } = world;
+  retainItems(world.timers, ({ node, incarnation }) => {
+    return !isDown(nodes, node) && nodes.byProcessKey.get(node)?.incarnation === incarnation;
+  });
+}
+
+const hasDecree = (message: Message): message is Message & { decree: Decree } => 'decree' in message;
+
+function removeItem<Item>(items: Item[], item: Item): void {
+  const place = items.indexOf(item);
+  if (place < 0) throw new Error('not on the table');
+  items.splice(place, 1);
+}
+
+function retainItems<Item>(items: Item[], isKept: (item: Item) => boolean): void {
+  items.splice(0, items.length, ...items.filter(isKept));
+}

@@ -1,0 +1,507 @@
+/**
+ * The nodes of a simulated world: processes that start, exit, pause and restart, and their disks. This file does what
+ * the supervisor does for real processes. The `SimulatedEnvironment` decides on time, order and chance.
+ */
+import { nodeIdLimit, type Decree, type NodeId } from '../../paxos/ballot.js';
+import { allNodes, layoutDigest, type Protocol, protocolOf, messagesCarryDiskIds } from '../../paxos/configuration.js';
+import type { Input, Timer } from '../../paxos/effect.js';
+import type { Crash, MessageKey } from '../../paxos/node-runner.js';
+import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
+import type { joinSends } from '../../paxos/joined-sends.js';
+import { protocolCodeDigest } from '../../paxos/core-name.js';
+import { bugsOf } from '../../paxos/bugs.js';
+import type { Message } from '../../paxos/message.js';
+import { firstDecree, nodesStartedLater, type Preset } from '../../schema/preset.js';
+import { type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
+import { crashDisk, type Disk, formatDisk, setDiskLying, syncBatch, hexId } from './disk.js';
+import {
+  createProcess,
+  type Datagram,
+  type DeliveryFault,
+  type SharedSettings,
+  type SimulatedProcess,
+  type WireFormat,
+  createTraceWriter,
+  type TraceWriter,
+} from './process.js';
+import type { ProcessPhase } from '../../views/faults/request-problems.js';
+import type { ReleaseAction } from '../../faults/held-messages.js';
+import { eventOfFault, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
+
+export type SimulatedEnvironment = {
+  nowMs(): number;
+  sendDatagram(datagram: Datagram): void;
+  /** Sets a timer. When it fires, the environment must call `expireTimer` with the same arguments. */
+  setTimer(node: NodeId, incarnation: number, timer: Timer, minMs: number, maxMs: number): void;
+  /**
+   * Starts the sync of a batch that a node has written. The environment must call `completeSync` once the batch is
+   * durable.
+   */
+  startSync(node: NodeId, incarnation: number): void;
+  /**
+   * Runs `call` after the messages that are due at about the same time have arrived, so that a node can handle them as
+   * one batch. If this function is absent, nodes handle each message separately.
+   */
+  afterReceived?(call: () => void): void;
+  /** Returns an unsigned 32-bit number for the session of a client. */
+  drawSession(): number;
+};
+
+export type WorldOptions = {
+  readonly preset: Preset;
+  /** The seed of all ids and random numbers: an unsigned 32-bit number. */
+  readonly seed: number;
+  readonly onRecord: (record: TraceRecord) => void;
+  readonly createMachine: (options: MachineOptions) => Machine;
+  /** Whether datagrams are encoded ('bytes') or delivered as objects ('handed-on', the default). */
+  readonly wireFormat?: WireFormat;
+  /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
+  readonly isSentToSelf?: (message: Message) => boolean;
+  /**
+   * Whether to simulate nodes that users start by hand, without a supervisor. Without a supervisor, nobody tells a node
+   * which disks the other nodes started with. So a node may vote even with a new disk, and datagrams do not name the
+   * receiver's disk.
+   */
+  readonly isStandalone?: boolean;
+  /**
+   * Joins the messages of several steps, as workers do under load. A node then handles all messages that have arrived
+   * as one batch. If this is absent, each step sends its messages separately.
+   */
+  readonly joinSends?: typeof joinSends;
+};
+
+export type SimulatedNode = {
+  readonly node: NodeId;
+  /** The id of this process: the node's id, or another number for a second process of the same node. */
+  readonly processKey: NodeId;
+  incarnation: number;
+  /** The numbers of all incarnations of this process. Two processes of one node never share a number. */
+  readonly incarnations: number[];
+  state: 'down' | 'up' | 'paused';
+  disk: Disk;
+  /** Number of times that the disk was formatted. */
+  diskFormatCount: number;
+  process: SimulatedProcess | null;
+  /** The pending sync: when it began, and what to call when it is done. */
+  pendingSync: { readonly startedAtMs: number; readonly onDurable: (durationMs: number) => void } | null;
+  /** Actions that wait while the process is paused: completed syncs, datagrams in the socket, requests. */
+  readonly deferredActions: (() => void)[];
+  /** Timers that fired while the process was paused. They are handled after the datagrams in the socket. */
+  readonly deferredTimers: Timer[];
+};
+
+export type SimulatedNodes = {
+  readonly options: WorldOptions;
+  readonly simulatedEnvironment: SimulatedEnvironment;
+  readonly trace: TraceWriter;
+  readonly sharedSettings: SharedSettings;
+  /**
+   * Nodes by process key. The key is normally the node's id. A node that is started twice has a second process with a
+   * key of its own, and functions in this file accept that key wherever they take a node.
+   */
+  readonly byProcessKey: Map<NodeId, SimulatedNode>;
+  /** The second processes of nodes that were started twice. */
+  readonly secondProcesses: SimulatedNode[];
+  currentDecree: Decree;
+};
+
+/** The n-th extra process of a node has the key `node + n * processKeyStride`, which is higher than any node id. */
+const processKeyStride = nodeIdLimit;
+export const secondProcessKey = (node: NodeId, secondProcess: number): NodeId =>
+  (node + secondProcess * processKeyStride) as NodeId;
+export const nodeOfProcess = (processKey: NodeId): NodeId => (processKey % processKeyStride) as NodeId;
+/** Returns the index of a process among the processes of its node, counting from 0. */
+export const processNumberOf = (processKey: NodeId): number => Math.floor(processKey / processKeyStride);
+
+/**
+ * Number of datagrams that fit into the socket of a paused process. The rest is dropped, as the kernel does for real
+ * processes.
+ */
+const socketDatagramsMax = 256;
+const firstPort = 10_000;
+const firstPid = 1000;
+
+export function createNodes(options: WorldOptions, simulatedEnvironment: SimulatedEnvironment): SimulatedNodes {
+  const { preset, seed, onRecord, createMachine, isSentToSelf, joinSends } = options;
+  const { configuration } = preset;
+  const trace = createTraceWriter(simulatedEnvironment.nowMs, onRecord);
+  const clusterId = hexId(seed, 0, 0);
+  const sharedSettings: SharedSettings = {
+    clusterId,
+    configurationDigest: configuration.guests === undefined ? layoutDigest(configuration) : 0,
+    configuration,
+    peers: new Map(),
+    trace,
+    traceLevel: preset.trace ?? 'steps',
+    headerHasReceiverDisk: options.isStandalone !== true && receiverDiskInHeader[protocolOf(configuration)],
+    inputHasSenderDisk: messagesCarryDiskIds(configuration),
+    wireFormat: options.wireFormat ?? 'handed-on',
+    createMachine,
+    bugs: bugsOf(preset.quirks),
+    ...(isSentToSelf === undefined ? {} : { isSentToSelf }),
+    ...(joinSends === undefined ? {} : { joinSends }),
+  };
+  const seats = allNodes(configuration).map(
+    (node) => [node, createSimulatedNode(node, seed, sharedSettings.wireFormat)] as const,
+  );
+  return {
+    options,
+    simulatedEnvironment,
+    trace,
+    sharedSettings,
+    byProcessKey: new Map(seats),
+    secondProcesses: [],
+    currentDecree: firstDecree,
+  };
+}
+
+/**
+ * Whether a datagram's header has the receiver's disk id. A multicast datagram has none, since it has several
+ * receivers.
+ */
+const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
+  decrees: true,
+  log: true,
+  broadcast: false,
+  guests: true,
+  course: false,
+};
+
+/** Starts the nodes in two passes: first spawns every process, then boots the protocol in each process. */
+export function startAllNodes(nodes: SimulatedNodes): void {
+  const { preset, seed } = nodes.options;
+  nodes.trace.writeSupervisorRecord({
+    kind: 'run',
+    version: traceVersion,
+    program: 'simulation',
+    ...(protocolCodeDigest === null ? {} : { core: protocolCodeDigest }),
+    cluster: nodes.sharedSettings.clusterId,
+    startedAt: '1970-01-01T00:00:00.000Z',
+    preset: { ...preset, seed }, // The world's seed replaces that of the preset.
+    url: null,
+  });
+  nodes.trace.writeSupervisorRecord({ kind: 'faults', settings: { seed, rules: preset.rules, groups: preset.groups } });
+  const late = nodesStartedLater(preset);
+  const punctual = [...nodes.byProcessKey.values()].filter(({ node }) => !late.has(node));
+  for (const simulatedNode of punctual) spawnProcess(nodes, simulatedNode);
+  for (const simulatedNode of punctual) bootProcess(nodes, simulatedNode);
+}
+
+/** Starts a node that is down, on its existing disk. */
+export function startNode(nodes: SimulatedNodes, node: NodeId): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  spawnProcess(nodes, simulatedNode);
+  bootProcess(nodes, simulatedNode);
+}
+
+/**
+ * Starts a second process of a running node. The new process gets its own disk. Both processes receive the messages to
+ * the node's group. Returns the key of the new process.
+ */
+export function startSecondProcess(nodes: SimulatedNodes, node: NodeId): NodeId {
+  const count = nodes.secondProcesses.filter((secondProcess) => secondProcess.node === node).length + 1;
+  const processKey = secondProcessKey(node, count);
+  const secondProcess = createSimulatedNode(processKey, nodes.options.seed, nodes.sharedSettings.wireFormat);
+  nodes.byProcessKey.set(processKey, secondProcess);
+  nodes.secondProcesses.push(secondProcess);
+  startNode(nodes, processKey);
+  return processKey;
+}
+
+/** Returns the key of the process that ran this incarnation of the node. */
+export const processKeyOf = ({ secondProcesses }: SimulatedNodes, node: NodeId, incarnation: number): NodeId =>
+  secondProcesses.find(
+    (secondProcess) => secondProcess.node === node && secondProcess.incarnations.includes(incarnation),
+  )?.processKey ?? node;
+
+export const isUp = (nodes: SimulatedNodes, node: NodeId): boolean => simulatedNodeOf(nodes, node).state === 'up';
+export const isDown = (nodes: SimulatedNodes, node: NodeId): boolean => simulatedNodeOf(nodes, node).state === 'down';
+
+/** Returns the phase of the node's process. Simulated processes take no time to start or exit. */
+export const processPhaseOf = (nodes: SimulatedNodes, node: NodeId): ProcessPhase => simulatedNodeOf(nodes, node).state;
+
+export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
+  return simulatedNodeOf(nodes, node).disk;
+}
+
+/**
+ * Whether the node has this disk. Returns false if the node does not exist, which can happen because a membership
+ * change may add any id.
+ */
+export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: string): boolean =>
+  byProcessKey.get(node)?.disk.id === disk;
+
+/**
+ * Whether the node may vote. A node may vote only while it has its original disk. Standalone nodes and second processes
+ * are exempt from this check.
+ */
+export function hasVotingDisk(nodes: SimulatedNodes, node: NodeId): boolean {
+  if (nodes.options.isStandalone === true || processNumberOf(node) > 0) return true;
+  return nodes.sharedSettings.peers.get(node)?.seatDisk === diskOf(nodes, node).id;
+}
+
+/** Stops or kills a node. Does nothing if it is down. With `keepsUnsynced`, a batch that is being synced survives. */
+export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill', keepsUnsynced: boolean): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (simulatedNode.state === 'down') return;
+  recordProcessEvent(nodes, simulatedNode, { type: 'ending', how });
+  const end = how === 'kill' ? { code: null, signal: 'SIGKILL' } : { code: 0, signal: null };
+  exitProcess(
+    nodes,
+    simulatedNode,
+    { type: 'exited', ...end, expected: true, crashPoint: null, stderrTail: '' },
+    keepsUnsynced,
+  );
+}
+
+/**
+ * Restarts the node, and kills it first if it is running. If the node is wiped or its storage is in memory, it gets a
+ * new disk. It has then lost its promises, so it may no longer vote.
+ */
+export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, keepsUnsynced: boolean): void {
+  endNode(nodes, node, 'kill', keepsUnsynced);
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (wipe || nodes.options.preset.storage === 'memory') {
+    simulatedNode.diskFormatCount++;
+    const { isLying, storesBytes } = simulatedNode.disk;
+    simulatedNode.disk = formatDisk(hexId(nodes.options.seed, node + 1, simulatedNode.diskFormatCount), storesBytes);
+    setDiskLying(simulatedNode.disk, isLying); // The new disk lies if the old one did.
+  }
+  startNode(nodes, node);
+}
+
+export function pauseNode(nodes: SimulatedNodes, node: NodeId): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (simulatedNode.state !== 'up') return;
+  simulatedNode.state = 'paused';
+  recordProcessEvent(nodes, simulatedNode, { type: 'paused' });
+}
+
+export function resumeNode(nodes: SimulatedNodes, node: NodeId): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (simulatedNode.state !== 'paused') return;
+  simulatedNode.state = 'up';
+  recordProcessEvent(nodes, simulatedNode, { type: 'resumed' });
+  const timers = simulatedNode.deferredTimers.splice(0);
+  for (const act of simulatedNode.deferredActions.splice(0)) act();
+  for (const timer of timers) expireTimer(nodes, node, simulatedNode.incarnation, timer);
+}
+
+/**
+ * Delivers a datagram to its receiver. Returns false if the receiver is down. `fate` is the fault that affects the
+ * delivery, or null.
+ */
+export function deliverDatagram(nodes: SimulatedNodes, datagram: Datagram, fate: DeliveryFault | null): boolean {
+  const simulatedNode = simulatedNodeOf(nodes, datagram.to);
+  if (simulatedNode.state === 'down') return false;
+  if (simulatedNode.state === 'up') simulatedNode.process?.receive(datagram, fate);
+  else if (simulatedNode.deferredActions.length < socketDatagramsMax)
+    runOrDefer(simulatedNode, (process) => process.receive(datagram, fate));
+  return true;
+}
+
+/** Fires a timer. Timers of earlier incarnations are ignored. */
+export function expireTimer(nodes: SimulatedNodes, node: NodeId, incarnation: number, timer: Timer): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (simulatedNode.incarnation !== incarnation) return;
+  if (simulatedNode.state === 'paused') simulatedNode.deferredTimers.push(timer);
+  else simulatedNode.process?.handleInput({ type: 'timer', timer });
+}
+
+/** Reports that the batch of this incarnation is durable. */
+export function completeSync(nodes: SimulatedNodes, node: NodeId, incarnation: number): void {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  const { pendingSync } = simulatedNode;
+  if (simulatedNode.incarnation !== incarnation || pendingSync === null) return;
+  syncBatch(simulatedNode.disk);
+  simulatedNode.pendingSync = null;
+  runOrDefer(simulatedNode, () => pendingSync.onDurable(nodes.simulatedEnvironment.nowMs() - pendingSync.startedAtMs));
+}
+
+/** Passes the request of a user to a node, for example a proposal. */
+export function submitInput(nodes: SimulatedNodes, node: NodeId, input: Input): void {
+  runOrDefer(simulatedNodeOf(nodes, node), (process) => process.handleInput(input));
+}
+
+export function openDecree(nodes: SimulatedNodes, decree: Decree): void {
+  nodes.currentDecree = decree;
+  nodes.trace.writeSupervisorRecord({ kind: 'decree', decree });
+  for (const node of nodes.byProcessKey.keys()) submitInput(nodes, node, { type: 'open-decree', decree });
+}
+
+function createSimulatedNode(processKey: NodeId, seed: number, wire: WireFormat): SimulatedNode {
+  return {
+    node: nodeOfProcess(processKey),
+    processKey,
+    incarnation: 0,
+    incarnations: [],
+    state: 'down',
+    disk: formatDisk(hexId(seed, processKey + 1, 0), wire === 'bytes'),
+    diskFormatCount: 0,
+    process: null,
+    pendingSync: null,
+    deferredActions: [],
+    deferredTimers: [],
+  };
+}
+
+function spawnProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void {
+  const { peers } = nodes.sharedSettings;
+  const { node, processKey } = simulatedNode;
+  const disk = simulatedNode.disk.id;
+  const port = firstPort + node;
+  if (processKey === node) peers.set(node, { node, port, disk, seatDisk: peers.get(node)?.seatDisk ?? disk });
+  simulatedNode.incarnation = 1 + countIncarnations(nodes, node);
+  simulatedNode.incarnations.push(simulatedNode.incarnation);
+  recordProcessEvent(nodes, simulatedNode, { type: 'spawned', pid: firstPid * simulatedNode.incarnation + node });
+  recordProcessEvent(nodes, simulatedNode, { type: 'ready', port, disk, canVote: hasVotingDisk(nodes, processKey) });
+}
+
+/** Counts how often the node has started, summed over its processes. */
+function countIncarnations({ byProcessKey, secondProcesses }: SimulatedNodes, node: NodeId): number {
+  const first = byProcessKey.get(node)?.incarnations.length ?? 0;
+  return secondProcesses.reduce(
+    (sum, secondProcess) => (secondProcess.node === node ? sum + secondProcess.incarnations.length : sum),
+    first,
+  );
+}
+
+function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void {
+  const { options, simulatedEnvironment, sharedSettings, currentDecree } = nodes;
+  const { preset } = options;
+  const { node, processKey, incarnation, disk } = simulatedNode;
+  simulatedNode.state = 'up';
+  simulatedNode.process = createProcess(sharedSettings, {
+    self: node,
+    incarnation,
+    session: simulatedEnvironment.drawSession(),
+    canVote: hasVotingDisk(nodes, processKey),
+    isStandalone: options.isStandalone === true,
+    disk,
+    client: preset.clients.find((client) => client.node === node) ?? null,
+    // A planned crash applies only to the first start. Otherwise the node would crash at every start and never come
+    // back.
+    plannedCrashes: incarnation > 1 ? [] : preset.crashes.filter((crash) => crash.node === node),
+    send: (datagram) => sendToProcesses(nodes, processKey, datagram),
+    setTimer: (timer, minMs, maxMs) => simulatedEnvironment.setTimer(processKey, incarnation, timer, minMs, maxMs),
+    startSync: (onDurable) => {
+      simulatedNode.pendingSync = { startedAtMs: simulatedEnvironment.nowMs(), onDurable };
+      if (preset.storage === 'memory') completeSync(nodes, processKey, incarnation);
+      else simulatedEnvironment.startSync(processKey, incarnation);
+    },
+    afterReceived: (call) =>
+      simulatedEnvironment.afterReceived?.(() => {
+        if (simulatedNode.incarnation === incarnation) runOrDefer(simulatedNode, call);
+      }),
+    crash: (crash) => crashAsPlanned(nodes, simulatedNode, crash),
+  });
+  simulatedNode.process.boot(currentDecree);
+}
+
+/**
+ * Sends a message to a node. If the node was started twice, each of its processes gets a copy, since the sender cannot
+ * tell them apart. A membership change can add a node that does not exist. Messages to that node are dropped, as a real
+ * worker would have no address for it.
+ */
+function sendToProcesses(
+  { simulatedEnvironment, byProcessKey, secondProcesses }: SimulatedNodes,
+  processKey: NodeId,
+  datagram: Datagram,
+): void {
+  if (!byProcessKey.has(datagram.to)) return;
+  const sent = processKey === datagram.from ? datagram : { ...datagram, from: processKey };
+  simulatedEnvironment.sendDatagram(sent);
+  for (const secondProcess of secondProcesses)
+    if (secondProcess.node === datagram.to)
+      simulatedEnvironment.sendDatagram({ ...sent, to: secondProcess.processKey });
+}
+
+function crashAsPlanned(nodes: SimulatedNodes, simulatedNode: SimulatedNode, crash: Crash): void {
+  const end = { type: 'exited', code: null, signal: 'SIGKILL', expected: true, stderrTail: '' } as const;
+  exitProcess(nodes, simulatedNode, { ...end, crashPoint: crash.point }, false);
+}
+
+function exitProcess(
+  nodes: SimulatedNodes,
+  simulatedNode: SimulatedNode,
+  event: ProcessEvent,
+  keepsUnsynced: boolean,
+): void {
+  crashDisk(simulatedNode.disk, keepsUnsynced);
+  simulatedNode.state = 'down';
+  simulatedNode.process = null;
+  simulatedNode.pendingSync = null;
+  simulatedNode.deferredActions.length = 0;
+  simulatedNode.deferredTimers.length = 0;
+  recordProcessEvent(nodes, simulatedNode, event);
+}
+
+/** Runs the action now, or when the paused process resumes. Never runs it if the process has exited. */
+function runOrDefer(simulatedNode: SimulatedNode, act: (process: SimulatedProcess) => void): void {
+  const { incarnation } = simulatedNode;
+  const unlessGone = (): void => {
+    if (simulatedNode.incarnation === incarnation && simulatedNode.process !== null) act(simulatedNode.process);
+  };
+  if (simulatedNode.state === 'paused') simulatedNode.deferredActions.push(unlessGone);
+  else unlessGone();
+}
+
+/** Records an event of the process in the trace. */
+function recordProcessEvent(nodes: SimulatedNodes, simulatedNode: SimulatedNode, event: ProcessEvent): void {
+  const { node: subject, incarnation: subjectIncarnation } = simulatedNode;
+  nodes.trace.writeSupervisorRecord({ kind: 'process', subject, subjectIncarnation, event });
+}
+
+function simulatedNodeOf(nodes: SimulatedNodes, node: NodeId): SimulatedNode {
+  const simulatedNode = nodes.byProcessKey.get(node);
+  if (simulatedNode === undefined) throw new RangeError(`no node ${node} in this world`);
+  return simulatedNode;
+}
+
+// Faults of single nodes: releasing held messages, planning crashes at run time, and lying disks.
+
+/**
+ * Releases one copy of a message that is held at `node`. Returns false if the node does not hold the message or is not
+ * running.
+ */
+export function releaseHeldMessage(nodes: SimulatedNodes, node: NodeId, key: MessageKey, how: ReleaseAction): boolean {
+  const { state, process } = simulatedNodeOf(nodes, node);
+  return state === 'up' && process !== null && process.release(key, how);
+}
+
+type FaultImplementation<Name extends NodeFaultName> = {
+  isActive(simulatedNode: SimulatedNode): boolean;
+  /** Applies the fault. Returns false if the node is not running. */
+  apply(simulatedNode: SimulatedNode, fault: NodeFault<Name>): boolean;
+};
+
+const faultImplementations: { readonly [Name in NodeFaultName]: FaultImplementation<Name> } = {
+  'plan-crash': {
+    isActive: ({ process }) => process?.hasPlannedCrash() === true,
+    apply({ process }, { crash }) {
+      process?.planCrash(crash);
+      return process !== null;
+    },
+  },
+  'disk-lies': {
+    isActive: ({ disk }) => disk.isLying,
+    apply({ disk }, { lies }) {
+      setDiskLying(disk, lies);
+      return true;
+    },
+  },
+};
+
+export const isFaultActive = (nodes: SimulatedNodes, node: NodeId, name: NodeFaultName): boolean =>
+  faultImplementations[name].isActive(simulatedNodeOf(nodes, node));
+
+const applyFault = <Name extends NodeFaultName>(simulatedNode: SimulatedNode, fault: NodeFault<Name>): boolean =>
+  faultImplementations[fault.type].apply(simulatedNode, fault);
+
+/** Begins a fault within a node. Returns false if the node is not running. */
+export function injectNodeFault(nodes: SimulatedNodes, node: NodeId, fault: NodeFault): boolean {
+  const simulatedNode = simulatedNodeOf(nodes, node);
+  if (!applyFault(simulatedNode, fault)) return false;
+  recordProcessEvent(nodes, simulatedNode, eventOfFault(fault));
+  return true;
+}

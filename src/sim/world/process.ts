@@ -1,0 +1,321 @@
+/**
+ * One incarnation of a simulated node. It runs the same protocol code and `NodeRunner` as a real worker process, but on
+ * a simulated disk.
+ */
+import type { Decree, NodeId } from '../../paxos/ballot.js';
+import type { ClusterLayout } from '../../paxos/configuration.js';
+import type { Input, Timer } from '../../paxos/effect.js';
+import { type Crash, NodeRunner, type MessageKey } from '../../paxos/node-runner.js';
+import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
+import type { joinSends } from '../../paxos/joined-sends.js';
+import type { Message, MessageType } from '../../paxos/message.js';
+import type { Bugs } from '../../paxos/bugs.js';
+import {
+  type DatagramHeader,
+  decodeHeader,
+  decodeMessage,
+  encodeDatagram,
+  datagramRefusalReason,
+  unknownDiskId,
+} from '../../schema/datagram.js';
+import type { PeerAddress } from '../../schema/control.js';
+import { firstDecree, type TraceLevel } from '../../schema/preset.js';
+import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
+import { createTraceReducer, type NodeObservation, type ReducedReport } from '../../schema/trace-level.js';
+import type { DeliveryFaultRecord, DatagramRefusalReason, SupervisorRecord, TraceRecord } from '../../schema/trace.js';
+import { type Disk, readDisk, writeBatch } from './disk.js';
+
+/** A message on its way from one process to another. */
+export type Datagram = {
+  /**
+   * `from` and `to` are process keys, which tell apart two processes of the same node (see `SimulatedNode`). `key` and
+   * `header` use plain node ids.
+   */
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly key: MessageKey;
+  readonly header: DatagramHeader;
+  readonly message: Message;
+  /**
+   * The encoded datagram, which the receiver decodes as a worker does. Null if the simulation skips encoding and
+   * delivers `header` and `message` as objects.
+   */
+  readonly bytes: Uint8Array | null;
+};
+
+/**
+ * A fault that hits a datagram at its delivery, as the trace records it. A held message waits at its receiver until a
+ * user releases it.
+ */
+export type DeliveryFault = { readonly fate: DeliveryFaultRecord['fate']; readonly delayMs: number };
+/**
+ * The form in which datagrams are delivered: as the bytes that workers send, or as objects ('handed-on'). Objects halve
+ * the time of a simulation, and give the same trace. To prove this, the determinism check runs a seed once with bytes
+ * and once with objects, and compares the traces.
+ */
+export type WireFormat = 'bytes' | 'handed-on';
+
+/** The settings that all nodes of a world share. */
+export type SharedSettings = {
+  readonly clusterId: string;
+  readonly configurationDigest: number;
+  readonly configuration: ClusterLayout;
+  readonly peers: Map<NodeId, PeerAddress>;
+  readonly trace: TraceWriter;
+  readonly traceLevel: TraceLevel;
+  /** Whether a datagram names the disk of its receiver. A datagram to a multicast group does not. */
+  readonly headerHasReceiverDisk: boolean;
+  /** Whether a node receives the sender's disk id with each message. */
+  readonly inputHasSenderDisk: boolean;
+  readonly wireFormat: WireFormat;
+  readonly createMachine: (options: MachineOptions) => Machine;
+  readonly bugs: Bugs;
+  /** Returns whether a node's message to itself goes through the network. By default, it arrives at once. */
+  readonly isSentToSelf?: (message: Message) => boolean;
+  /** Joins the messages of several steps, as in `WorldOptions`. */
+  readonly joinSends?: typeof joinSends;
+};
+
+type ProcessOptions = {
+  readonly self: NodeId;
+  readonly incarnation: number;
+  readonly session: number;
+  readonly canVote: boolean;
+  readonly isStandalone: boolean;
+  readonly disk: Disk;
+  readonly client: MachineOptions['client'];
+  readonly plannedCrashes: readonly Crash[];
+  send(datagram: Datagram): void;
+  setTimer(timer: Timer, minMs: number, maxMs: number): void;
+  /**
+   * Starts the sync of the written batch, and calls `durable` once the batch is durable. This happens at once, or
+   * later, or never if the process exits first.
+   */
+  startSync(durable: (durationMs: number) => void): void;
+  /** Calls `call` once everything that has arrived is handled. */
+  afterReceived(call: () => void): void;
+  crash(crash: Crash): void;
+};
+
+export type SimulatedProcess = {
+  /** Passes the first inputs to the node. `decree` is the open decree. */
+  boot(decree: Decree): void;
+  handleInput(input: Input): void;
+  /** Receives a datagram from the socket. `fate` is null unless a fault affects the delivery. */
+  receive(datagram: Datagram, fate: DeliveryFault | null): void;
+  /** Releases one copy of a held message. Returns false if there is none. */
+  release(key: MessageKey, how: ReleaseAction): boolean;
+  /** Plans a crash, replacing any earlier plan. The count up to `crash.nth` starts with the next message. */
+  planCrash(crash: Crash | null): void;
+  /** Reports the counters if they are due. */
+  reportCounts(): void;
+  /** Whether a crash is planned, by the preset or by a later `planCrash`. */
+  hasPlannedCrash(): boolean;
+};
+
+export function createProcess(sharedSettings: SharedSettings, options: ProcessOptions): SimulatedProcess {
+  const { self, incarnation, disk } = options;
+  const { configuration, trace, bugs, isSentToSelf, joinSends } = sharedSettings;
+  const traceReducer = createTraceReducer({ level: sharedSettings.traceLevel, self, batchDelayMs: 0 }, (told) =>
+    trace.writeNodeRecord(self, incarnation, told),
+  );
+  const runner = new NodeRunner<NodeObservation>({
+    self,
+    incarnation,
+    machine: sharedSettings.createMachine({ configuration, self, client: options.client, bugs }),
+    crashes: options.plannedCrashes,
+    bugs,
+    ...(isSentToSelf === undefined ? {} : { isSentToSelf }),
+    ...(joinSends === undefined ? {} : { joinSends }),
+    driver: {
+      send: (to, message, key) => {
+        const header = headerOf(sharedSettings, options, to, key, message.type);
+        const bytes = sharedSettings.wireFormat === 'bytes' ? encodeDatagram(header, message) : null;
+        options.send({ from: self, to, key, header, message, bytes });
+      },
+      setTimer: (timer, minMs, maxMs) => options.setTimer(timer, minMs, maxMs),
+      append: (records, durable) => {
+        writeBatch(disk, records);
+        options.startSync((durationMs) => {
+          runner.observe({ kind: 'sync', records: records.length, durationUs: durationMs * 1000 });
+          durable();
+        });
+      },
+      report: (report) => traceReducer.report(report, trace.nowMs()),
+      ...(joinSends === undefined
+        ? {}
+        : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
+      // The runner's second argument, the torn batch of a crash during a write, is ignored. Real recovery would discard
+      // that batch anyway, so the simulation never writes it.
+      crash: (crash) => options.crash(crash),
+    },
+  });
+  const held = createHeldMessages<Datagram>({
+    deliver: (datagram, key) => decodeAndHandle(sharedSettings, runner, datagram, key),
+    reportHeldOrLost: (message, fate) => runner.observe({ kind: 'fate', message, fate, delayMs: 0 }),
+  });
+  const { canVote, session, isStandalone } = options;
+  let { plannedCrashes } = options;
+  return {
+    boot: (decree) => {
+      const ofLog = sharedSettings.inputHasSenderDisk
+        ? { disk: disk.id, ...(isStandalone ? { byHand: true as const } : {}) }
+        : {};
+      runner.handleInput({ type: 'boot', incarnation, canVote, session, recovered: readDisk(disk), ...ofLog }, null);
+      if (decree > firstDecree) runner.handleInput({ type: 'open-decree', decree }, null);
+    },
+    handleInput: (input) => runner.handleInput(input, null),
+    receive: (datagram, fate) => receiveDatagram(sharedSettings, options, runner, held, datagram, fate),
+    release: (key, how) => held.release(key, how),
+    planCrash: (crash) => {
+      plannedCrashes = crash === null ? [] : [crash];
+      runner.planCrash(crash);
+    },
+    reportCounts: () => traceReducer.tick(trace.nowMs()),
+    hasPlannedCrash: () => plannedCrashes.length > 0,
+  };
+}
+
+/**
+ * Receives a datagram the way a worker does: decodes the header, checks whether to refuse the datagram, applies any
+ * fault, and only then decodes the message.
+ */
+function receiveDatagram(
+  sharedSettings: SharedSettings,
+  options: ProcessOptions,
+  runner: NodeRunner<NodeObservation>,
+  held: HeldMessages<Datagram>,
+  datagram: Datagram,
+  fate: DeliveryFault | null,
+): void {
+  const { bytes } = datagram;
+  const decoded = bytes === null ? null : decodeHeader(bytes);
+  if (decoded !== null && !decoded.ok) {
+    const { reason } = decoded;
+    const size = { bytes: datagramSize(datagram), address: 'unknown', message: null, datagrams: 1 } as const;
+    runner.observe({ kind: 'refused', reason, ...size });
+    return;
+  }
+  const header = decoded?.header ?? datagram.header;
+  const { from, incarnation, step, part } = header;
+  const key = bytes === null ? datagram.key : { from, incarnation, step, part };
+  const { clusterId, configurationDigest, peers, bugs } = sharedSettings;
+  const refusal = datagramRefusalReason(
+    header,
+    { node: options.self, disk: options.disk.id, cluster: clusterId, configurationDigest, bugs },
+    peers,
+  );
+  if (refusal !== null) {
+    recordRefusedDatagram(sharedSettings, runner, datagram, key, refusal);
+    return;
+  }
+  if (fate !== null && fate.fate === 'held') {
+    if (!held.add(key, datagram)) runner.observe({ kind: 'fate', message: key, fate: 'lost', delayMs: 0 });
+    return;
+  }
+  if (fate !== null) runner.observe({ kind: 'fate', message: key, fate: fate.fate, delayMs: fate.delayMs });
+  if (fate === null || fate.fate !== 'lost') decodeAndHandle(sharedSettings, runner, datagram, key);
+}
+
+function decodeAndHandle(
+  sharedSettings: SharedSettings,
+  runner: NodeRunner<NodeObservation>,
+  datagram: Datagram,
+  key: MessageKey,
+): void {
+  const body = datagram.bytes === null ? datagram : decodeMessage(datagram.bytes);
+  const { header } = datagram;
+  if (!('message' in body)) {
+    recordRefusedDatagram(sharedSettings, runner, datagram, key, body.reason);
+    return;
+  }
+  const { from } = key;
+  const { message } = body;
+  if (sharedSettings.inputHasSenderDisk) runner.handleInput({ type: 'message', from, message, disk: header.disk }, key);
+  else runner.handleInput({ type: 'message', from, message }, key);
+}
+
+function recordRefusedDatagram(
+  { peers }: SharedSettings,
+  runner: NodeRunner<NodeObservation>,
+  datagram: Datagram,
+  key: MessageKey,
+  reason: DatagramRefusalReason,
+): void {
+  const address = addressOf(peers.get(key.from));
+  runner.observe({ kind: 'refused', reason, bytes: datagramSize(datagram), address, message: key, datagrams: 1 });
+}
+
+/** Returns the size of the encoded datagram, even if it travels as an object. */
+const datagramSize = ({ bytes, header, message }: Datagram): number =>
+  (bytes ?? encodeDatagram(header, message)).length;
+
+function headerOf(
+  { clusterId, configurationDigest, peers, headerHasReceiverDisk }: SharedSettings,
+  { self, incarnation, disk }: ProcessOptions,
+  to: NodeId,
+  { step, part }: MessageKey,
+  type: MessageType,
+): DatagramHeader {
+  const toDisk = (headerHasReceiverDisk ? peers.get(to)?.disk : undefined) ?? unknownDiskId;
+  return {
+    cluster: clusterId,
+    configurationDigest,
+    from: self,
+    incarnation,
+    disk: disk.id,
+    to,
+    toDisk,
+    step,
+    part,
+    type,
+  };
+}
+
+const addressOf = (peer: PeerAddress | undefined): string =>
+  peer === undefined ? 'unknown' : `127.0.0.1:${peer.port}`;
+
+// Functions that write trace records about a simulated world, in the format of a real cluster.
+
+type RecordBody<Kind> = Kind extends unknown ? Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'> : never;
+
+export type TraceWriter = {
+  writeSupervisorRecord(body: RecordBody<SupervisorRecord>): void;
+  writeNodeRecord(node: NodeId, incarnation: number, told: ReducedReport): void;
+  nowMs(): number;
+};
+
+/**
+ * Creates the trace writer. For the most common records, it lists each field explicitly: copying the fields with the
+ * spread operator took a fifth of the simulation's time.
+ */
+export function createTraceWriter(nowMs: () => number, onRecord: (record: TraceRecord) => void): TraceWriter {
+  let supervisorSequence = 0;
+  return {
+    writeSupervisorRecord(body) {
+      const [sequence, atMs] = [supervisorSequence++, nowMs()];
+      if (body.kind === 'process') {
+        const { kind, subject, subjectIncarnation, event } = body;
+        onRecord({ node: null, incarnation: 1, sequence, atMs, kind, subject, subjectIncarnation, event });
+      } else onRecord({ node: null, incarnation: 1, sequence, atMs, ...body });
+    },
+    nowMs,
+    writeNodeRecord(node, incarnation, report) {
+      const { sequence } = report;
+      const atMs = nowMs();
+      if (report.type === 'step') {
+        const { input, effects, cause } = report;
+        onRecord({ node, incarnation, sequence, atMs, kind: 'step', input, effects, cause });
+        return;
+      }
+      const { observation } = report;
+      if (observation.kind === 'fate') {
+        const { kind, message, fate, delayMs } = observation;
+        onRecord({ node, incarnation, sequence, atMs, kind, message, fate, delayMs });
+      } else if (observation.kind === 'sync') {
+        const { kind, records, durationUs } = observation;
+        onRecord({ node, incarnation, sequence, atMs, kind, records, durationUs });
+      } else onRecord({ node, incarnation, sequence, atMs, ...observation });
+    },
+  };
+}

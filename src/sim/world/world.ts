@@ -1,0 +1,348 @@
+/**
+ * A simulated cluster in virtual time. It runs the same protocol code and node runners as real workers, with messages,
+ * timers and disks in one event queue. The same preset, seed and calls give an identical trace on any computer.
+ */
+import type { Decree, NodeId } from '../../paxos/ballot.js';
+import type { Timer } from '../../paxos/effect.js';
+import { isHeldByRule, withLinkCut, withLossRatio } from '../../faults/rules.js';
+import {
+  createBurstLossTracker,
+  deliveryFaultOf,
+  drawDeliveryDelays,
+  type BurstLossTracker,
+} from '../../faults/fate.js';
+import type { ReleaseAction } from '../../faults/held-messages.js';
+import { type Pace, type PaceName, paces } from '../../faults/pace.js';
+import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
+import type { FaultRule, FaultSettings } from '../../faults/settings.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { NodeAction } from '../../schema/preset.js';
+import { activityCountsIntervalMs } from '../../schema/trace-level.js';
+import {
+  completeSync,
+  createNodes,
+  deliverDatagram,
+  endNode,
+  expireTimer,
+  injectNodeFault,
+  isDown,
+  openDecree,
+  pauseNode,
+  releaseHeldMessage,
+  restartNode,
+  resumeNode,
+  type SimulatedEnvironment,
+  type SimulatedNodes,
+  startAllNodes,
+  startNode,
+  submitInput,
+  type WorldOptions,
+} from './nodes.js';
+import type { Datagram, DeliveryFault } from './process.js';
+
+type DueEvent =
+  | { readonly type: 'datagram'; readonly datagram: Datagram; readonly deliveryFault: DeliveryFault | null }
+  | { readonly type: 'timer'; readonly node: NodeId; readonly incarnation: number; readonly timer: Timer }
+  | { readonly type: 'sync'; readonly node: NodeId; readonly incarnation: number }
+  /** A planned fault of the preset. */
+  | { readonly type: 'plan'; readonly action: NodeAction }
+  | { readonly type: 'call'; readonly call: () => void };
+
+export type World = {
+  readonly nodes: SimulatedNodes;
+  nowMs(): number;
+  eventCount(): number;
+  /** Runs one event. Returns false if there is none. */
+  advance(): boolean;
+  /**
+   * Runs events until `predicate` returns true. `predicate` is tested after every event. Returns false if no event is
+   * left, or if a limit is reached first.
+   */
+  runUntil(predicate: () => boolean, limits: { readonly atMs: number; readonly events: number }): boolean;
+  act(action: NodeAction): void;
+  /** Proposes a value through a client. `proposer` is null if the client chooses the proposer. */
+  propose(client: NodeId, value: string, proposer: NodeId | null): void;
+  openDecree(decree: Decree): void;
+  /** Replaces the fault rules. The current partition stays. */
+  setRules(rules: readonly FaultRule[]): void;
+  setFaults(rules: readonly FaultRule[], groups: FaultSettings['groups']): void;
+  /** Returns the current faults. */
+  faults(): FaultSettings;
+  /**
+   * Releases one copy of a message that is held at `node`. Returns false if the node does not hold the message or is
+   * not running.
+   */
+  release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean;
+  /** Returns the time of the next event in milliseconds, or null if there is none. */
+  nextAtMs(): number | null;
+  /** Schedules `call` as an event of its own. */
+  schedule(atMs: number, call: () => void): void;
+};
+
+/** Delays of an idle loopback interface, with enough spread for messages to overtake each other. */
+export const loopbackPace: Pace = { baseDelayMinMs: 1, baseDelayMaxMs: 4, timeScale: 1 };
+const loopbackSyncMaxMs = 6;
+/** The longest time that a busy node takes to handle the messages that have arrived. */
+const receiveDelayMaxMs = 8;
+
+/** Returns the timing for a speed setting. Even 'full' has small delays, which let messages overtake each other. */
+export const simulatedPace = (name: PaceName): Pace => (name === 'full' ? loopbackPace : paces[name]);
+
+/** Creates the world and starts all processes. The times of the preset's planned faults count from this moment. */
+export function createWorld(options: WorldOptions & { readonly pace: Pace; readonly syncMaxMs?: number }): World {
+  const { preset, seed, syncMaxMs = loopbackSyncMaxMs } = options;
+  const random = seededRandom(hashNumbers(seed, 0xc10c));
+  const heap = createHeap<DueEvent>();
+  const links = createBurstLossTracker();
+  let settings: FaultSettings = { seed, rules: preset.rules, groups: preset.groups };
+  let isAnyHeld = hasHoldRule(settings);
+  const clock = { nowMs: 0, events: 0 };
+  const { pace } = options;
+  const simulatedEnvironment: SimulatedEnvironment = {
+    nowMs: () => clock.nowMs,
+    sendDatagram: (datagram) => scheduleDelivery(heap, clock.nowMs, settings, links, pace, datagram),
+    setTimer: (node, incarnation, timer, minMs, maxMs) => {
+      const delayMs = random.between(minMs, maxMs) * pace.timeScale;
+      heap.push(clock.nowMs + delayMs, { type: 'timer', node, incarnation, timer });
+    },
+    startSync: (node, incarnation) =>
+      heap.push(clock.nowMs + random.between(0, syncMaxMs), { type: 'sync', node, incarnation }),
+    afterReceived: (call) => heap.push(clock.nowMs + random.between(0, receiveDelayMaxMs), { type: 'call', call }),
+    drawSession: () => random.next(),
+  };
+  const nodes = createNodes(options, simulatedEnvironment);
+  const setFaults: World['setFaults'] = (rules, groups) => {
+    settings = { seed, rules, groups };
+    isAnyHeld = hasHoldRule(settings);
+    nodes.trace.writeSupervisorRecord({ kind: 'faults', settings });
+  };
+  const setRules = (rules: readonly FaultRule[]): void => setFaults(rules, settings.groups);
+  const act = (action: NodeAction): void => {
+    if (action.type === 'loss') setRules(withLossRatio(settings.rules, action.node, action.lossRatio));
+    else if (action.type === 'cut') setRules(withLinkCut(settings.rules, action));
+    else if (action.type === 'partition') setFaults(settings.rules, action.groups);
+    else performNodeAction(nodes, random, action);
+  };
+  const world: World = {
+    nodes,
+    nowMs: () => clock.nowMs,
+    eventCount: () => clock.events,
+    advance: () => processNextEvent(nodes, heap, clock, isAnyHeld ? settings : null, act),
+    nextAtMs: () => heap.nextAtMs(),
+    runUntil: (predicate, limits) => {
+      while (!predicate()) {
+        const nextAtMs = heap.nextAtMs();
+        if (nextAtMs === null || nextAtMs > limits.atMs || clock.events >= limits.events) return false;
+        world.advance();
+      }
+      return true;
+    },
+    act,
+    propose: (client, value, proposer) =>
+      submitInput(nodes, client, { type: 'propose', decree: nodes.currentDecree, value, proposer }),
+    openDecree: (decree) => openDecree(nodes, decree),
+    setRules,
+    setFaults,
+    faults: () => settings,
+    release: (node, key, how) => releaseHeldMessage(nodes, node, key, how),
+    schedule: (atMs, call) => heap.push(atMs, { type: 'call', call }),
+  };
+  startAllNodes(nodes);
+  if ((preset.trace ?? 'steps') !== 'steps') scheduleCountReports(nodes, heap, activityCountsIntervalMs);
+  for (const { atMs, action } of preset.events) heap.push(atMs * pace.timeScale, { type: 'plan', action });
+  return world;
+}
+
+/**
+ * Makes the running nodes report their counters periodically. A trace that omits steps shows activity only through
+ * these reports.
+ */
+function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs: number): void {
+  const call = (): void => {
+    for (const { state, process } of nodes.byProcessKey.values()) if (state === 'up') process?.reportCounts();
+    scheduleCountReports(nodes, heap, atMs + activityCountsIntervalMs);
+  };
+  heap.push(atMs, { type: 'call', call });
+}
+
+/**
+ * Decides at random whether a datagram is lost or delayed, and schedules its arrival. A lost datagram is scheduled too,
+ * marked as lost, since the receiver is the one that records the loss.
+ */
+function scheduleDelivery(
+  heap: Heap<DueEvent>,
+  nowMs: number,
+  settings: FaultSettings,
+  links: BurstLossTracker,
+  pace: Pace,
+  datagram: Datagram,
+): void {
+  const copy = { key: datagram.key, to: datagram.to, type: datagram.header.type };
+  const delaysMs = drawDeliveryDelays(settings, pace, copy, links.updateLinkBursts(settings, copy));
+  heap.push(nowMs + (delaysMs[0] ?? pace.baseDelayMaxMs), {
+    type: 'datagram',
+    datagram,
+    deliveryFault: deliveryFaultOf(delaysMs, pace),
+  });
+  for (let place = 1; place < delaysMs.length; place++) {
+    // Only the first copy can have a fault. The other copies are delivered normally.
+    heap.push(nowMs + (delaysMs[place] ?? 0), { type: 'datagram', datagram, deliveryFault: null });
+  }
+}
+
+function processNextEvent(
+  nodes: SimulatedNodes,
+  heap: Heap<DueEvent>,
+  clock: { nowMs: number; events: number },
+  holding: FaultSettings | null,
+  act: (action: NodeAction) => void,
+): boolean {
+  const next = heap.pop();
+  if (next === null) return false;
+  clock.nowMs = next.atMs;
+  clock.events++;
+  const due = next.item;
+  switch (due.type) {
+    case 'datagram':
+      deliverDatagram(nodes, due.datagram, faultOnArrival(holding, due.datagram, due.deliveryFault));
+      break;
+    case 'timer':
+      expireTimer(nodes, due.node, due.incarnation, due.timer);
+      break;
+    case 'sync':
+      completeSync(nodes, due.node, due.incarnation);
+      break;
+    case 'plan':
+      act(due.action);
+      break;
+    case 'call':
+      due.call();
+      break;
+  }
+  return true;
+}
+
+const heldFault: DeliveryFault = { fate: 'held', delayMs: 0 };
+
+/**
+ * Returns the fault that affects a datagram when it arrives. As in a live cluster, a hold rule also catches messages
+ * that were sent before the rule was set. `holding` is null while there is no hold rule.
+ */
+function faultOnArrival(
+  holding: FaultSettings | null,
+  { key, to, message }: Datagram,
+  fate: DeliveryFault | null,
+): DeliveryFault | null {
+  if (holding === null || fate?.fate === 'lost') return fate;
+  return isHeldByRule(holding, { key, to, type: message.type }) ? heldFault : fate;
+}
+
+const hasHoldRule = ({ rules }: FaultSettings): boolean => rules.some(({ isHeld }) => isHeld);
+
+type SingleNodeAction = Exclude<NodeAction, { type: 'loss' | 'cut' | 'partition' }>;
+
+function performNodeAction(nodes: SimulatedNodes, random: Random, action: SingleNodeAction): void {
+  // A process may crash while it writes a batch. Half of the time, this batch is on the disk after the crash, although
+  // the node has not reported it.
+  const keepsUnsynced = random.between(0, 1) === 1;
+  switch (action.type) {
+    case 'stop':
+    case 'kill':
+      endNode(nodes, action.node, action.type, keepsUnsynced);
+      break;
+    case 'start':
+      if (isDown(nodes, action.node)) startNode(nodes, action.node);
+      break;
+    case 'restart':
+      restartNode(nodes, action.node, action.wipe, keepsUnsynced);
+      break;
+    case 'pause':
+      pauseNode(nodes, action.node);
+      break;
+    case 'resume':
+      resumeNode(nodes, action.node);
+      break;
+    default: {
+      const { node, ...fault } = action;
+      injectNodeFault(nodes, node, fault);
+    }
+  }
+}
+
+// A queue of events in virtual time. Events of the same time come out in the order in which they were pushed.
+
+export type Heap<Item> = {
+  push(atMs: number, item: Item): void;
+  /** Removes and returns the next event, or null if there is none. */
+  pop(): { readonly atMs: number; readonly item: Item } | null;
+  /** Returns the time of the next event, or null if there is none. */
+  nextAtMs(): number | null;
+};
+
+type HeapEntry<Item> = { readonly atMs: number; readonly insertionOrder: number; readonly item: Item };
+
+/**
+ * A binary heap in an array. The children of index i are at 2i + 1 and 2i + 2. A parent always leaves the queue before
+ * its children.
+ */
+export function createHeap<Item>(): Heap<Item> {
+  const entries: HeapEntry<Item>[] = [];
+  let order = 0;
+  return {
+    push(atMs, item) {
+      entries.push({ atMs, insertionOrder: order++, item });
+      siftUp(entries, entries.length - 1);
+    },
+    pop() {
+      const [first] = entries;
+      const last = entries.pop();
+      if (first === undefined || last === undefined) return null;
+      if (entries.length > 0) {
+        entries[0] = last;
+        siftDown(entries, 0);
+      }
+      return first;
+    },
+    nextAtMs: () => entries[0]?.atMs ?? null,
+  };
+}
+
+/**
+ * Moves an entry towards the root. Each parent that must come after this entry moves down one place. At the end, the
+ * entry is written once.
+ */
+function siftUp<Item>(entries: HeapEntry<Item>[], from: number): void {
+  const entry = entries[from] as HeapEntry<Item>;
+  let place = from;
+  while (place > 0) {
+    const above = (place - 1) >> 1;
+    const parent = entries[above] as HeapEntry<Item>;
+    if (!isBefore(entry, parent)) break;
+    entries[place] = parent;
+    place = above;
+  }
+  entries[place] = entry;
+}
+
+function siftDown<Item>(entries: HeapEntry<Item>[], from: number): void {
+  const entry = entries[from] as HeapEntry<Item>;
+  const { length } = entries;
+  let place = from;
+  for (let below = 2 * place + 1; below < length; below = 2 * place + 1) {
+    let child = entries[below] as HeapEntry<Item>;
+    if (below + 1 < length) {
+      const other = entries[below + 1] as HeapEntry<Item>;
+      if (isBefore(other, child)) {
+        child = other;
+        below++;
+      }
+    }
+    if (!isBefore(child, entry)) break;
+    entries[place] = child;
+    place = below;
+  }
+  entries[place] = entry;
+}
+
+const isBefore = <Item>(a: HeapEntry<Item>, b: HeapEntry<Item>): boolean =>
+  a.atMs !== b.atMs ? a.atMs < b.atMs : a.insertionOrder < b.insertionOrder;

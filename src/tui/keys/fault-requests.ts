@@ -1,0 +1,360 @@
+/**
+ * Turns key presses and commands into requests that change the faults. A request overwrites all rules and partitions,
+ * so it must repeat the current faults. Otherwise it would remove the faults that other users have set.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import { isNodeFault, type NodeFaultRequest, type NodeFaultName } from '../../schema/node-faults.js';
+import { withLossRatio } from '../../faults/rules.js';
+import {
+  type Fault,
+  hasNoEffect,
+  coversAllLinks,
+  type LinkFault,
+  type NetworkFaults,
+  withFault,
+  withoutFault,
+  isEqual,
+} from '../../views/faults/fault.js';
+import { faultSentence, networkFaultSettings, faultsInForce, currentNodeFault } from '../state/faults-in-force.js';
+import { type RunFacts, nodeLabelIn, nodeOf, nodesOf } from '../state/facts.js';
+import { isAlive } from '../../views/trace/node-view.js';
+import { formatRatio, parseOneNode, splitFaultWords } from '../../views/faults/fault-grammar.js';
+import {
+  endFaultUsage,
+  endsWithProcess,
+  faultEndedBy,
+  inactiveFaultOf,
+  isActiveFault,
+  nodeFaultStateText,
+} from '../../views/faults/node-fault-kinds.js';
+import {
+  type PendingFaults,
+  type ScreenCommand,
+  type UndoableChange,
+  type State,
+  type Transition,
+  transitionTo,
+  withFooterNotice,
+  type ParsedCommand,
+  parsedCommands,
+  parsedEffect,
+} from '../state/state.js';
+import { deliverHeldMessages } from '../screens/fault-panel.js';
+import { faultUsage, parseFault } from '../../views/faults/parse-fault.js';
+import { requestRejected } from '../../schema/session.js';
+import { mayControl, type Permission } from './key-row.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { protocolOf } from '../../paxos/configuration.js';
+import { replaceMessageNames } from '../../views/words/message-words.js';
+
+/** If no record shows the requested faults within this time, the request counts as lost. */
+const pendingFaultsTimeoutMs = 2_000;
+
+/** The network faults after all pending requests of this dashboard are carried out. */
+function expectedNetworkFaults({ pendingFaults, nowMs }: State, facts: RunFacts): NetworkFaults {
+  const now = networkFaultSettings(facts);
+  const last = pendingFaults?.expectedFaults.at(-1);
+  if (pendingFaults === null || last === undefined || nowMs > pendingFaults.expiresAtMs) return now;
+  const isFirstAwaited = pendingFaults.previousFaultSettings === facts.cluster.faultSettings;
+  return isFirstAwaited || pendingFaults.expectedFaults.some((network) => areSameNetworkFaults(network, now))
+    ? last
+    : now;
+}
+
+/** Returns the list of pending faults, extended by the faults that these commands request. */
+export function pendingFaultsAfter(
+  state: State,
+  commands: readonly ScreenCommand[],
+  facts: RunFacts,
+): PendingFaults | null {
+  const networks = commands.flatMap((command) =>
+    command.type === 'request' && command.expectedFaults !== undefined ? [command.expectedFaults] : [],
+  );
+  if (networks.length === 0) return arePendingFaultsApplied(state.pendingFaults, facts) ? null : state.pendingFaults;
+  const isFresh = expectedNetworkFaults(state, facts) === networkFaultSettings(facts);
+  const before = isFresh || state.pendingFaults === null ? null : state.pendingFaults;
+  return {
+    previousFaultSettings: before === null ? facts.cluster.faultSettings : before.previousFaultSettings,
+    expectedFaults: [...(before?.expectedFaults ?? []), ...networks],
+    expiresAtMs: state.nowMs + pendingFaultsTimeoutMs,
+  };
+}
+
+/**
+ * Whether the trace shows this dashboard's latest fault request. If so, the request can be forgotten: any later change
+ * of the faults comes from another user.
+ */
+function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
+  const last = asked?.expectedFaults.at(-1);
+  return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));
+}
+
+/** Whether rules and groups are equal. The seed, which the settings also contain, is ignored. */
+const areSameNetworkFaults = (one: NetworkFaults, other: NetworkFaults): boolean =>
+  isEqual([one.rules, one.groups], [other.rules, other.groups]);
+
+export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null, lossRatio: number): ScreenCommand {
+  const where = node === null ? 'all links' : `the links of ${nodeLabelIn(facts, node)}`;
+  const text = lossRatio === 0 ? `no loss on ${where}` : `loss of ${formatRatio(lossRatio)} on ${where}`;
+  const before = expectedNetworkFaults(state, facts);
+  const after = { ...before, rules: withLossRatio(before.rules, node, lossRatio) };
+  return {
+    type: 'request',
+    request: { type: 'loss', node, lossRatio },
+    doneText: asSentence(text),
+    expectedFaults: after,
+    ...(areSameNetworkFaults(before, after) ? {} : { undoableChange: { type: 'network', text, before, after } }),
+  };
+}
+
+/** Adds a fault. If both `fault` and `replaced` are network faults, the same request also removes `replaced`. */
+function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
+  if (isNodeFault(fault)) return setNodeFault(facts, fault);
+  const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
+  const done = `In force: ${sentence}.`;
+  const before = expectedNetworkFaults(state, facts);
+  const kept = replaced === null ? before : withoutNetworkFault(before, replaced);
+  const simple = replaced === null && fault.type === 'links' ? lossSettingOf(fault) : null;
+  if (simple !== null) return setLossRatio(state, facts, simple.node, simple.ratio);
+  const after =
+    fault.type === 'partition' ? { ...kept, groups: fault.groups } : { ...kept, rules: withFault(kept.rules, fault) };
+  const isOver = fault.type === 'links' && hasNoEffect(fault.effect);
+  return setNetworkFaults(before, after, isOver ? 'This fault has ended.' : done, sentence);
+}
+
+export function removeFault(state: State, facts: RunFacts, fault: Fault): ScreenCommand {
+  if (isNodeFault(fault)) return setNodeFault(facts, { ...inactiveFaultOf(fault.type), node: fault.node });
+  const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
+  const before = expectedNetworkFaults(state, facts);
+  return setNetworkFaults(
+    before,
+    withoutNetworkFault(before, fault),
+    `Removed: ${sentence}.`,
+    `removing ${sentence}`,
+    `This fault is back: ${sentence}.`,
+  );
+}
+
+/** Begins or ends a fault within a node. */
+function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand {
+  const { node, ...after } = request;
+  const text = `${nodeLabelIn(facts, node)} ${nodeFaultStateText(after)}`;
+  const view = nodeOf(facts, node);
+  const before = view === null ? inactiveFaultOf(after.type) : currentNodeFault(after.type, view);
+  const doneText = isActiveFault(after) ? `In force: ${text}.` : asSentence(text);
+  return { type: 'request', request, doneText, undoableChange: { type: 'within', text, node, before, after } };
+}
+
+export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
+  const waiting =
+    facts.heldMessages.length === 0 ? '' : ' Messages that were held earlier still wait: press h to see them.';
+  const done = `All network faults have ended.${waiting}`;
+  return setNetworkFaults(
+    expectedNetworkFaults(state, facts),
+    { rules: [], groups: [] },
+    done,
+    'end all network faults',
+    'The network faults are back in force.',
+  );
+}
+
+/** Reverts a change. Returns null if another user has changed the same fault in the meantime. */
+function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): ScreenCommand | null {
+  const doneText = deed.undoneText ?? `Undone: ${deed.text}.`;
+  if (deed.type === 'network') {
+    const after = undoNetworkFaults(expectedNetworkFaults(state, facts), deed);
+    return after === null
+      ? null
+      : { type: 'request', request: { type: 'faults', ...after }, doneText, expectedFaults: after };
+  }
+  const node = nodeOf(facts, deed.node);
+  if (node === null) return null;
+  if (deed.type === 'within') {
+    if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return null;
+    return { type: 'request', request: { ...deed.before, node: deed.node }, doneText };
+  }
+  if (deed.type === 'end') {
+    return isAlive(node)
+      ? null
+      : { type: 'request', request: { type: 'restart', node: deed.node, wipe: false }, doneText };
+  }
+  return node.processState === 'paused'
+    ? { type: 'request', request: { type: 'resume', node: deed.node }, doneText }
+    : null;
+}
+
+const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+
+/** Requests these network faults. A request that changes nothing is not added to the undo history. */
+function setNetworkFaults(
+  before: NetworkFaults,
+  after: NetworkFaults,
+  doneText: string,
+  text: string,
+  undoneText = `Undone: ${text}.`,
+): ScreenCommand {
+  const { rules, groups } = after;
+  const undoableChange: UndoableChange = { type: 'network', text, undoneText, before, after };
+  const request = { type: 'faults', rules, groups } as const;
+  return {
+    type: 'request',
+    request,
+    doneText,
+    expectedFaults: after,
+    ...(areSameNetworkFaults(before, after) ? {} : { undoableChange }),
+  };
+}
+
+function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFaults {
+  if (fault.type === 'links') return { ...network, rules: withoutFault(network.rules, fault) };
+  return fault.type === 'partition' && isEqual(network.groups, fault.groups) ? { ...network, groups: [] } : network;
+}
+
+/**
+ * Returns the fault as a setting of the keys `l` and `L`, or null if these keys cannot change it. They handle only the
+ * loss of all message types, either on the links of one `node` or on all links (`node: null`).
+ */
+function lossSettingOf({
+  effect,
+  affectedLinks,
+  types,
+}: LinkFault): { readonly node: NodeId | null; readonly ratio: number } | null {
+  if (effect.kind !== 'loss' || types !== null) return null;
+  if (coversAllLinks(affectedLinks)) return { node: null, ratio: effect.ratio };
+  const [node] = affectedLinks.type === 'around' ? affectedLinks.nodes : [];
+  return node === undefined || (affectedLinks.type === 'around' && affectedLinks.nodes.length > 1)
+    ? null
+    : { node, ratio: effect.ratio };
+}
+
+/**
+ * Undoes a change of network faults: removes the faults that the change added, and restores the faults that it removed.
+ */
+function undoNetworkFaults(
+  now: NetworkFaults,
+  { before, after }: { readonly before: NetworkFaults; readonly after: NetworkFaults },
+) {
+  const came = withoutEqualItems(after.rules, before.rules);
+  const went = withoutEqualItems(before.rules, after.rules);
+  const rulesHold = came.length > 0 ? came.some((rule) => includesEqual(now.rules, rule)) : went.length > 0;
+  const groupsHold = !isEqual(before.groups, after.groups) && isEqual(now.groups, after.groups);
+  if (!rulesHold && !groupsHold) return null;
+  const rules = rulesHold ? [...withoutEqualItems(now.rules, came), ...withoutEqualItems(went, now.rules)] : now.rules;
+  return { rules, groups: groupsHold ? before.groups : now.groups };
+}
+
+const includesEqual = <Item>(items: readonly Item[], wanted: Item): boolean =>
+  items.some((item) => isEqual(item, wanted));
+const withoutEqualItems = <Item>(items: readonly Item[], others: readonly Item[]): readonly Item[] =>
+  items.filter((item) => !includesEqual(others, item));
+
+export const mayUndoChange: Permission = (state, facts) =>
+  mayControl(state, facts) ??
+  (state.undoableChanges.length === 0 ? 'There is nothing to undo: you have set no fault from this dashboard.' : null);
+
+/**
+ * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer
+ * says so.
+ */
+export function undoLastChange(state: State, facts: RunFacts): Transition {
+  const deed = state.undoableChanges.at(-1);
+  if (deed === undefined) return transitionTo(state);
+  const left = { ...state, undoableChanges: state.undoableChanges.slice(0, -1) };
+  const command = undoFaultChange(state, facts, deed);
+  if (command !== null) return { state: left, commands: [command] };
+  const text =
+    deed.type === 'end'
+      ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
+      : `Cannot undo "${deed.text}": the faults have changed since then.`;
+  return transitionTo(withFooterNotice(left, text, 'warning'));
+}
+
+// Commands about faults. The user types them after `:` or in the faults panel.
+
+export const faultCommandUsage: readonly string[] = [
+  ...faultUsage,
+  'mend FROM -> TO',
+  ...endFaultUsage,
+  'release all',
+  'heal',
+  'undo',
+];
+
+/** Parses a command about faults. Returns null for other commands. The new fault replaces the fault `replaced`. */
+export function parseFaultCommand(
+  text: string,
+  state: State,
+  facts: RunFacts,
+  replaced: Fault | null,
+): ParsedCommand | null {
+  const [verb = '', ...words] = splitFaultWords(text);
+  if (!faultCommandUsage.some((form) => form.split(' ')[0] === verb)) return null;
+  const ended = faultEndedBy(verb);
+  if (ended !== null) return parseEndNodeFault(ended, verb, words, facts);
+  switch (verb) {
+    case 'release':
+      if (words.join(' ') !== 'all')
+        return requestRejected('Type "release all", or press h to release messages one at a time.');
+      return facts.heldMessages.length === 0
+        ? requestRejected('Nothing is held.')
+        : parsedCommands(deliverHeldMessages(facts));
+    case 'heal':
+    case 'undo': {
+      if (words.length > 0) return requestRejected(`"${words.join(' ')}" is not understood.`);
+      if (verb === 'heal') return parsedCommands(healNetwork(state, facts));
+      const reason = mayUndoChange(state, facts);
+      return reason === null ? parsedEffect(undoLastChange) : requestRejected(reason);
+    }
+    case 'mend':
+      return parseMendCommand(words, state, facts);
+    default:
+      return parseNewFault(text, state, facts, replaced);
+  }
+}
+
+/** Parses `mend`, which repairs a cut link. */
+function parseMendCommand(words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
+  const cut = parseFault(['cut', ...words].join(' '), nodesOf(facts), () => '');
+  if (!cut.ok) return words.length === 0 ? requestRejected('Which link? Write "mend p0 -> a3".') : cut;
+  const isCut = faultsInForce(facts).some((fault) => isEqual(fault, cut.value));
+  return isCut ? parsedCommands(removeFault(state, facts, cut.value)) : requestRejected('That link is not cut.');
+}
+
+function parseEndNodeFault(
+  fault: NodeFaultName,
+  verb: string,
+  words: readonly string[],
+  facts: RunFacts,
+): ParsedCommand {
+  const node = parseOneNode(verb, words, nodesOf(facts));
+  if (!node.ok) return node;
+  const view = nodeOf(facts, node.value);
+  const inactive = inactiveFaultOf(fault);
+  if (view?.nodeFaults[fault] === undefined)
+    return requestRejected(`${nodeLabelIn(facts, node.value)} ${nodeFaultStateText(inactive)}.`);
+  return parsedCommands(setNodeFault(facts, { ...inactive, node: node.value }));
+}
+
+function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fault | null): ParsedCommand {
+  const { preset } = facts.cluster;
+  const typed = preset === null ? text : replaceMessageNames(text, protocolOf(preset.configuration));
+  const fault = parseFault(typed, nodesOf(facts), (id) => {
+    const node = nodeOf(facts, id);
+    return node === null ? '' : protocolScreenOf(facts).faultExample(node, nodesOf(facts)).crashArguments;
+  });
+  if (!fault.ok) return fault;
+  if (isNodeFault(fault.value) && endsWithProcess(fault.value.type)) {
+    const node = nodeOf(facts, fault.value.node);
+    if (node !== null && !isAlive(node)) return requestRejected(`${node.label} is not running: restart it first.`);
+  }
+  const command = addFault(state, facts, fault.value, replaced);
+  return replaced === null || isReplacedInPlace(replaced, fault.value)
+    ? parsedCommands(command)
+    : parsedCommands(removeFault(state, facts, replaced), command);
+}
+
+/** Whether a single request removes the old fault and adds the new one. */
+function isReplacedInPlace(old: Fault, fresh: Fault): boolean {
+  const areOfNetwork = 'node' in old === false && 'node' in fresh === false;
+  return areOfNetwork || ('node' in old && 'node' in fresh && old.type === fresh.type && old.node === fresh.node);
+}

@@ -1,0 +1,90 @@
+/**
+ * The playground's input lines. They take a value to propose (the examples use film titles), a file name, a scenario
+ * command or a dashboard command.
+ */
+import type { PlayState } from '../../schema/playground.js';
+import { requestRejected } from '../../schema/session.js';
+import { openRunUsage, parseCommand } from './command-line.js';
+import {
+  type InputLine,
+  type InputPurpose,
+  type ParsedCommand,
+  parsedCommands,
+  type PlayView,
+  type State,
+} from '../state/state.js';
+import type { RunFacts } from '../state/facts.js';
+
+const selectedPlayNodeName = (playView: PlayView, { friends }: PlayState): string =>
+  friends[playView.selected.friends]?.name ?? '';
+
+export function playInputPrompt(purpose: InputPurpose, playView: PlayView, playState: PlayState): string {
+  if (purpose === 'propose') return `${selectedPlayNodeName(playView, playState)} proposes:`;
+  return purpose === 'scenario-file' ? 'Save as:' : ':';
+}
+
+export function playInputHint(purpose: InputPurpose): string {
+  if (purpose === 'propose') return 'Enter proposes this film; ctrl-u clears the line; Esc cancels.';
+  if (purpose === 'scenario-file') return 'Saves a scenario for "paxos-tui play FILE" or "paxos-tui scenario FILE".';
+  return 'For example "deliver all prepare", "state Amy" or "home". Tab completes.';
+}
+
+export function parsePlayInput(
+  inputLine: InputLine,
+  playView: PlayView,
+  playState: PlayState,
+  state: State,
+  facts: RunFacts,
+): ParsedCommand {
+  const text = inputLine.text.trim().replace(/\s+/g, ' ');
+  if (text === '') return parsedCommands();
+  if (inputLine.purpose === 'scenario-file') return parsedCommands({ type: 'save-scenario', name: text });
+  if (inputLine.purpose === 'propose') {
+    if (/ \w+=/.test(text))
+      return requestRejected(
+        'The "=" in this film title would be mistaken for an option. Type the title without the "=".',
+      );
+    return parsedCommands({
+      type: 'play',
+      command: `propose ${selectedPlayNodeName(playView, playState)} value=${text}`,
+      inputLine,
+    });
+  }
+  const answer = /^answer (.+)$/.exec(text)?.[1];
+  if (answer !== undefined) return parsedCommands({ type: 'answer', text: answer });
+  return isDashboardCommand(text, playState)
+    ? parseCommand(text, state, facts)
+    : parsedCommands({ type: 'play', command: text, inputLine });
+}
+
+/** Commands of the dashboard that work without a run. */
+const dashboardVerbs = [
+  'help',
+  'home',
+  'presets',
+  'again',
+  'quit',
+  'q',
+  ...openRunUsage.map((form) => form.split(' ')[0] ?? ''),
+];
+
+/**
+ * Whether a typed command is meant for the dashboard rather than for the scenario. `start` can be either: followed by
+ * the name of a node, it starts that node; otherwise the dashboard starts a preset.
+ */
+function isDashboardCommand(text: string, { commandVerbs, friends }: PlayState): boolean {
+  const [verb = '', name = ''] = text.split(' ');
+  return (
+    dashboardVerbs.includes(verb) && !(commandVerbs.includes(verb) && friends.some((friend) => friend.name === name))
+  );
+}
+
+/** Returns the words that may come next, for completion with Tab. */
+export function playCommandCompletions(
+  words: readonly string[],
+  { commandVerbs, friends, messages }: PlayState,
+): readonly string[] {
+  if (words.length === 0) return [...new Set([...commandVerbs, ...dashboardVerbs])];
+  const types = messages.map((message) => message.description.split(' ')[0] ?? '');
+  return [...new Set(['all', ...friends.map(({ name }) => name), ...types])];
+}

@@ -1,0 +1,560 @@
+/** Keys of the playground, and what they do there. */
+import type { PlayNode, PlayState } from '../../schema/playground.js';
+import type { RunFacts } from '../state/facts.js';
+import { showCertificate } from './evidence-keys.js';
+import { ask, type KeyRow, type KeySection, type Permission } from './key-row.js';
+import { goHome, mayRestartRun, nextQuestionHint, openAdjacentTarget, startAgain } from './run-keys.js';
+import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
+import {
+  type KeyEffect,
+  openInput,
+  type PlayCommand,
+  type PlayPane,
+  type PlayView,
+  type Scroll,
+  type State,
+  type Transition,
+  transitionTo,
+  withFooterNotice,
+} from '../state/state.js';
+import { historyScrollMax, isFollowingScenario } from '../screens/play-rows.js';
+import { currentPlayLayout } from '../screens/play-screen.js';
+
+// Preconditions of the playground's keys. Each returns a sentence saying why the key does not work now, or null.
+
+type PlayContext = { readonly playView: PlayView; readonly playState: NonNullable<RunFacts['playState']> };
+
+const playPermission =
+  (refusal: (at: PlayContext, state: State, facts: RunFacts) => string | null): Permission =>
+  (state, facts) => {
+    const [{ playView }, { playState }] = [state, facts];
+    return playView === null || playState === null
+      ? 'This key works only in the playground.'
+      : refusal({ playView, playState }, state, facts);
+  };
+
+const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | undefined =>
+  playState.friends[playView.selected.friends];
+
+const mayProposePlayValue = playPermission((at) => {
+  const friend = selectedPlayNode(at);
+  if (friend === undefined) return 'No friend is selected.';
+  if (friend.processState === 'paused') return `${friend.name} is paused; press z to resume.`;
+  if (friend.processState !== 'up') return `${friend.name} is down; press r to restart.`;
+  return friend.canRequestValue
+    ? null
+    : `${friend.name} is not a client, so it cannot request a value. Press Tab and select a client.`;
+});
+
+const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
+  if (playView.focus === 'diagram' && facts.selectedRow !== null) return null;
+  if (isFollowingScenario(playView, playState)) return null;
+  switch (playView.focus) {
+    case 'messages':
+      return playState.messages.length > 0
+        ? null
+        : 'No message is in flight: press p to propose a film, or Tab to go to the timers.';
+    case 'timers':
+      return playState.timers.length > 0 ? null : 'No timer is set.';
+    case 'friends':
+      return mayProposePlayValue(state, facts);
+    case 'diagram':
+      return 'Select a row with Up and Down, then press Enter to rewind to it. Press Tab to go to the messages.';
+  }
+});
+
+const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title } }) => {
+  if (scenarioProgress === null) {
+    return title === 'play' || title === ''
+      ? 'No scenario is loaded. Press Enter to deliver a message.'
+      : 'You have left the scenario. Press u to undo your moves and return to it, or Enter to deliver a message.';
+  }
+  return scenarioProgress.nextCommand === null ? 'The scenario has ended: you can continue freely.' : null;
+});
+
+const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
+  scenarioProgress === null || scenarioProgress.nextCommand === null
+    ? 'You are already playing freely. Press u to undo a move.'
+    : null,
+);
+
+const mayUndoCommand = playPermission(({ playState }) =>
+  playState.canUndo ? null : 'This is the beginning: there is nothing to undo.',
+);
+
+const mayRedoCommand = playPermission(({ playState }) => (playState.canRedo ? null : 'There is nothing to redo.'));
+
+const mayHandleMessage = playPermission(({ playView, playState }) => {
+  if (playState.messages.length === 0) return 'No message is in flight.';
+  return playView.focus === 'messages' ? null : 'This key works only on messages: press Tab to go to the message list.';
+});
+
+const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): Permission =>
+  playPermission((at) => {
+    const friend = selectedPlayNode(at);
+    return friend === undefined ? 'No friend is selected.' : refusal(friend);
+  });
+
+const mayControlPlayNode = selectedNodePermission(({ name, processState }) =>
+  processState === 'gone' ? `${name} is down; press r to restart.` : null,
+);
+
+const mayRestartPlayNode = selectedNodePermission(() => null);
+
+const mayExplainChosenValue = playPermission(({ playState }) =>
+  playState.chosenValues.length > 0 ? null : 'Nothing is chosen yet: a majority must accept the same proposal first.',
+);
+
+export const maySavePlay = playPermission(() => null);
+
+/**
+ * Some keys act on the selected node. They work everywhere, but the footer shows their hints only while the list of
+ * nodes has the focus.
+ */
+const hintInNodeList: KeyRow['currentHint'] = ({ playView }) => (playView?.focus === 'friends' ? null : '');
+
+const enterKeyHint: KeyRow['currentHint'] = ({ playView }, { playState, selectedRow }) => {
+  if (playView === null || playState === null) return null;
+  if (playView.focus === 'diagram' && selectedRow !== null) return 'go to this event';
+  if (isFollowingScenario(playView, playState)) return '';
+  return { messages: 'deliver', timers: 'fire', friends: 'propose', diagram: '' }[playView.focus];
+};
+
+const restartKeyHint: KeyRow['currentHint'] = ({ playView }, { playState }) =>
+  playState?.friends[playView?.selected.friends ?? 0]?.processState === 'up' ? '' : null;
+
+export const continuePlay = plays(goOn);
+
+const redo = plays((state, { playView }) => performCommand(state, playView, { type: 'replay' }));
+
+/** Opens the input line with a suggested file name. */
+export const askForScenarioFile: KeyEffect = (state) => transitionTo(openInput(state, 'scenario-file', 'played.txt'));
+
+export const playKeys: readonly KeySection[] = [
+  {
+    heading: 'Scenario',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'space',
+        hint: 'next step',
+        label: 'play the next step of the scenario',
+        effect: plays(playNextStep),
+        whyUnavailable: mayPlayNextStep,
+      },
+      {
+        keys: 'enter',
+        hint: 'continue',
+        currentHint: enterKeyHint,
+        label:
+          'play the next step of the scenario. When you play freely, Enter delivers the selected message, fires the ' +
+          'selected timer, or makes the selected friend propose. In the diagram, it rewinds to the selected row',
+        effect: continuePlay,
+        whyUnavailable: mayContinuePlay,
+      },
+      {
+        keys: 'f',
+        hint: 'play freely',
+        currentHint: ({ playView }) => (playView?.isFreePlay === true ? 'back to the scenario' : null),
+        label: 'switch between following the scenario and playing freely',
+        effect: plays((state, { playView }) =>
+          transitionTo({ ...state, playView: { ...playView, isFreePlay: !playView.isFreePlay } }),
+        ),
+        whyUnavailable: mayPlayFreely,
+      },
+    ],
+  },
+  {
+    heading: 'Story and diagram',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: '5',
+        hint: 'diagram',
+        currentHint: ({ diagram }) => (diagram.isShown ? 'story' : null),
+        label: 'replace the Story pane with a diagram of who sends what to whom; press again to close it',
+        effect: plays(toggleDiagram),
+      },
+      {
+        keys: 'y',
+        hint: 'why',
+        label: 'show the promises and votes that led to the chosen value',
+        effect: showCertificate,
+        whyUnavailable: mayExplainChosenValue,
+      },
+    ],
+  },
+  {
+    heading: 'Going back',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'u',
+        hint: 'undo',
+        label: 'undo the last move, as often as you like',
+        effect: plays((state, { playView }) => performCommand(state, playView, { type: 'unplay', commandCount: 1 })),
+        whyUnavailable: mayUndoCommand,
+      },
+      {
+        keys: 'ctrl-r',
+        hint: 'redo',
+        label: 'redo what was undone',
+        effect: redo,
+        whyUnavailable: mayRedoCommand,
+      },
+      { keys: 'U', label: null, effect: withNewKeyNotice(redo, 'redo', 'ctrl-r'), whyUnavailable: mayRedoCommand },
+    ],
+  },
+  {
+    heading: 'Messages in flight',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'a',
+        hint: 'deliver similar',
+        label: 'deliver all messages of this type that go to the same receiver',
+        effect: playMessageCommand('deliverSameTypeCommand'),
+        whyUnavailable: mayHandleMessage,
+      },
+    ],
+  },
+  {
+    heading: 'Messages in flight',
+    scopes: ['in-flight'],
+    rows: [
+      {
+        keys: 'x backspace',
+        hint: 'drop',
+        label: 'drop the selected message',
+        effect: playMessageCommand('dropCommand'),
+        whyUnavailable: mayHandleMessage,
+      },
+    ],
+  },
+  {
+    heading: 'Messages in flight',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'd',
+        label: null,
+        effect: withNewKeyNotice(playMessageCommand('dropCommand'), 'drop a message', 'x'),
+        whyUnavailable: mayHandleMessage,
+      },
+      {
+        keys: 'D',
+        hint: 'drop all',
+        label: 'drop all messages of this type',
+        effect: playMessageCommand('dropSameTypeCommand'),
+        whyUnavailable: mayHandleMessage,
+      },
+      {
+        keys: '2',
+        hint: 'duplicate',
+        label: 'duplicate the selected message',
+        effect: playMessageCommand('duplicateCommand'),
+        whyUnavailable: mayHandleMessage,
+      },
+    ],
+  },
+  {
+    heading: 'Friends',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'p',
+        hint: 'propose',
+        currentHint: ({ playView }) => (playView?.focus === 'friends' ? '' : null),
+        label: 'make the selected friend propose a film',
+        effect: plays(askForValue),
+        whyUnavailable: mayProposePlayValue,
+      },
+      {
+        keys: 'n',
+        hint: 'new ballot',
+        currentHint: hintInNodeList,
+        label: 'make the selected friend start a new ballot',
+        effect: playNodeCommand(({ name }) => `ballot ${name}`),
+        whyUnavailable: mayControlPlayNode,
+      },
+      {
+        keys: 'X',
+        hint: 'crash',
+        currentHint: hintInNodeList,
+        label: 'crash the selected friend, as if it were killed',
+        effect: playNodeCommand(({ name }) => `crash ${name}`),
+        whyUnavailable: mayControlPlayNode,
+      },
+    ],
+  },
+  {
+    heading: 'Friends',
+    scopes: ['friends'],
+    rows: [
+      {
+        keys: 'x',
+        label: 'crash the selected friend, as if it were killed',
+        effect: playNodeCommand(({ name }) => `crash ${name}`),
+        whyUnavailable: mayControlPlayNode,
+      },
+    ],
+  },
+  {
+    heading: 'Friends',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'r',
+        hint: 'restart',
+        currentHint: restartKeyHint,
+        label: 'restart the selected friend from its disk',
+        effect: playNodeCommand(({ name }) => `restart ${name}`),
+        whyUnavailable: mayRestartPlayNode,
+      },
+      {
+        keys: 'R',
+        hint: 'wipe disk',
+        currentHint: restartKeyHint,
+        label: 'restart the selected friend with an empty disk',
+        effect: playNodeCommand(({ name }) => `restart ${name} wiped`),
+        whyUnavailable: mayRestartPlayNode,
+      },
+      {
+        keys: 'z',
+        hint: 'pause',
+        currentHint: hintInNodeList,
+        label: 'pause the selected friend, or resume it',
+        effect: playNodeCommand(
+          ({ name, processState }) => `${processState === 'paused' ? 'resume' : 'pause'} ${name}`,
+        ),
+        whyUnavailable: mayControlPlayNode,
+      },
+    ],
+  },
+  {
+    heading: 'Lists',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'tab',
+        hint: 'other lists',
+        label: 'next list: messages, timers, friends, diagram',
+        effect: focusNextList(1),
+      },
+      { keys: 'shift-tab', label: 'previous list', effect: focusNextList(-1) },
+      { keys: '1', label: 'go to the list of friends', effect: focusList('friends') },
+      { keys: '3', label: 'go to the list of messages in flight', effect: focusList('messages') },
+      { keys: 'up k', label: 'up in the list', effect: movePlayCursor('line', -1) },
+      { keys: 'down j', label: 'down in the list', effect: movePlayCursor('line', 1) },
+      { keys: 'home g', label: 'go to the top of the list', effect: movePlayCursor('end', -1) },
+      { keys: 'end G', label: 'go to the bottom of the list', effect: movePlayCursor('end', 1) },
+      { keys: 'page-up ctrl-u', label: 'scroll the story back', effect: movePlayCursor('page', -1) },
+      { keys: 'page-down ctrl-d', label: 'scroll the story forward', effect: movePlayCursor('page', 1) },
+    ],
+  },
+  {
+    heading: 'Playground',
+    scopes: ['play'],
+    rows: [
+      {
+        keys: 'ctrl-s s',
+        hint: 'save',
+        currentHint: (_state, { playState }) => ((playState?.playedCommands.length ?? 0) > 1 ? null : ''),
+        label: 'save your moves as a scenario',
+        effect: askForScenarioFile,
+        whyUnavailable: maySavePlay,
+      },
+      {
+        keys: ':',
+        label: 'type any scenario command, such as "inject Amy->Ben prepare 3.Amy"',
+        effect: ask('command'),
+      },
+      {
+        keys: 'P',
+        hint: 'home',
+        label: 'go home to the main menu (asks first if moves are not saved)',
+        effect: goHome,
+      },
+      {
+        keys: 'esc',
+        label: 'close the page, or scroll to the newest step; never quits',
+        effect: plays(followOrNameHomeKey),
+      },
+      { keys: 'S', label: 'start over', effect: startAgain, whyUnavailable: mayRestartRun },
+      {
+        keys: '] ctrl-n',
+        currentHint: nextQuestionHint,
+        label: 'open the next scenario or tour step',
+        effect: (state, facts) => openAdjacentTarget(state, facts, 1),
+        whyUnavailable: mayRestartRun,
+      },
+      {
+        keys: '[ ctrl-p',
+        label: 'open the previous scenario or tour step',
+        effect: (state, facts) => openAdjacentTarget(state, facts, -1),
+        whyUnavailable: mayRestartRun,
+      },
+    ],
+  },
+];
+
+/** Wraps a key handler so that it runs only in the playground. On other screens, the key does nothing. */
+function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Transition): KeyEffect {
+  return (state, facts) => {
+    const [{ playView }, { playState }] = [state, facts];
+    return playView === null || playState === null
+      ? transitionTo(state)
+      : effect(state, { playView, playState }, facts);
+  };
+}
+
+/** Adds a notice that names the new key, if the user pressed an old one. */
+function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
+  return (before, facts) => {
+    const { state, commands } = effect(before, facts);
+    const text = `That worked, but the key to ${action} is now ${newKey}.`;
+    return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
+  };
+}
+
+/** Performs a command, and scrolls to its result. */
+const performCommand = (state: State, playView: PlayView, command: PlayCommand): Transition =>
+  transitionTo(followNewestEvent(state, playView), command);
+
+const playTextCommand = (state: State, playView: PlayView, command: string | undefined): Transition =>
+  command === undefined
+    ? transitionTo(state)
+    : performCommand(state, playView, { type: 'play', command, inputLine: null });
+
+export const followNewestEvent = (state: State, playView: PlayView): State => ({
+  ...state,
+  playView: { ...playView, historyScrollRows: 0 },
+  diagram: { ...state.diagram, follow: true },
+});
+
+type MessageCommand = Extract<keyof PlayState['messages'][number], `${string}Command`>;
+
+function playMessageCommand(name: MessageCommand): KeyEffect {
+  return plays((state, { playView, playState }) =>
+    playTextCommand(state, playView, playState.messages[playView.selected.messages]?.[name]),
+  );
+}
+
+function playNodeCommand(command: (friend: PlayNode) => string): KeyEffect {
+  return plays((state, at) => {
+    const friend = selectedPlayNode(at);
+    return playTextCommand(state, at.playView, friend && command(friend));
+  });
+}
+
+/**
+ * Handles Enter. In the diagram, returns to the selected event. In a scenario, plays the next step. Otherwise acts on
+ * the selected line of the list.
+ */
+function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transition {
+  const { playView, playState } = at;
+  if (playView.focus === 'diagram' && selectedRow !== null) return returnToEvent(state, at, selectedRow.row.event);
+  if (isFollowingScenario(playView, playState)) return playNextStep(state, at);
+  switch (playView.focus) {
+    case 'messages':
+      return playTextCommand(state, playView, playState.messages[playView.selected.messages]?.deliverCommand);
+    case 'timers':
+      return playTextCommand(state, playView, playState.timers[playView.selected.timers]?.command);
+    default:
+      return askForValue(state, at);
+  }
+}
+
+function playNextStep(state: State, { playView, playState: { scenarioProgress } }: PlayContext): Transition {
+  return playTextCommand(state, { ...playView, isFreePlay: false }, scenarioProgress?.nextCommand ?? undefined);
+}
+
+/** Undoes all moves after this event. The user can redo them. */
+function returnToEvent(state: State, { playView, playState }: PlayContext, event: number): Transition {
+  const { playedCommands } = playState;
+  const until = playedCommands.findLastIndex(
+    (page, at) => page.eventCount >= event && (playedCommands[at - 1]?.eventCount ?? 0) < event,
+  );
+  const commandCount = playedCommands.length - 1 - until;
+  const there = followNewestEvent(state, playView);
+  return commandCount === 0
+    ? transitionTo(withFooterNotice(there, 'The playground is at this step already.', 'info'))
+    : transitionTo(
+        withFooterNotice(there, 'Rewound to the selected step. Press ctrl-r to redo the later moves.', 'info'),
+        {
+          type: 'unplay',
+          commandCount,
+        },
+      );
+}
+
+/** Names of films, which the input line suggests as values. */
+const exampleValues = ['Oppenheimer', 'Alien', 'Casablanca', 'Metropolis', 'Barbie', 'Jaws', 'Psycho', 'Vertigo'];
+
+/** Opens the input line with a suggested value. */
+function askForValue(state: State, { playView }: PlayContext): Transition {
+  const film = exampleValues[playView.selected.friends % exampleValues.length];
+  return transitionTo(openInput(state, 'propose', film));
+}
+
+/** Opens the diagram and gives it the focus, or closes it. */
+function toggleDiagram(state: State, { playView }: PlayContext): Transition {
+  const isShown = !state.diagram.isShown;
+  const focus = isShown ? 'diagram' : playView.focus === 'diagram' ? 'messages' : playView.focus;
+  return transitionTo({
+    ...state,
+    playView: { ...playView, focus },
+    diagram: { ...state.diagram, isShown, follow: true },
+  });
+}
+
+function followOrNameHomeKey(state: State, { playView }: PlayContext): Transition {
+  return transitionTo(
+    state.diagram.follow && playView.historyScrollRows === 0
+      ? withFooterNotice(state, 'Press P to go to the home screen.', 'info')
+      : followNewestEvent(state, playView),
+  );
+}
+
+function focusList(focus: PlayPane): KeyEffect {
+  return plays((state, { playView }) => transitionTo({ ...state, playView: { ...playView, focus } }));
+}
+
+function focusNextList(direction: Direction): KeyEffect {
+  return plays((state, { playView }) => {
+    const lists: readonly PlayPane[] = ['messages', 'timers', 'friends'];
+    const panes = state.diagram.isShown ? [...lists, 'diagram' as const] : lists;
+    const focus = panes[(panes.indexOf(playView.focus) + direction + panes.length) % panes.length] ?? 'messages';
+    return transitionTo({ ...state, playView: { ...playView, focus } });
+  });
+}
+
+/** Moves the cursor in the focused list. PgUp and PgDn scroll the move history or the diagram instead. */
+export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
+  return plays((state, { playView, playState }) => {
+    const { focus } = playView;
+    const scrollDiagram = (scroll: Scroll): Transition =>
+      transitionTo(state, { type: 'scroll', pane: 'diagram', scroll });
+    if (focus === 'diagram') return scrollDiagram({ by, direction });
+    if (by === 'page' && state.diagram.isShown)
+      return scrollDiagram({ by: 'rows', rows: direction * historyRowsPerKey });
+    if (by === 'page') return transitionTo(scrollHistory(state, playView, playState, direction));
+    const index = indexAfterMove(playView.selected[focus], playState[focus].length, by, direction);
+    return transitionTo({ ...state, playView: { ...playView, selected: { ...playView.selected, [focus]: index } } });
+  });
+}
+
+/** Number of rows that one key press scrolls the move history. */
+const historyRowsPerKey = 5;
+
+function scrollHistory(state: State, playView: PlayView, playState: PlayState, direction: Direction): State {
+  const { historyRows: rows, historyColumns: columns } = currentPlayLayout(state, playView, playState);
+  const most = historyScrollMax(playState, playView, { rows, columns });
+  return {
+    ...state,
+    playView: {
+      ...playView,
+      historyScrollRows: Math.max(0, Math.min(most, playView.historyScrollRows - direction * historyRowsPerKey)),
+    },
+  };
+}

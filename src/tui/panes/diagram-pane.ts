@@ -1,0 +1,277 @@
+/** Paints the space-time diagram: the names of its columns, its rows, and the details of the row at the cursor. */
+import type { Role, ClusterLayout } from '../../paxos/configuration.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { diagramCharacters } from '../../views/diagram/drawing.js';
+import { actingNodeNames, type DiagramNames, rowSentence } from '../../views/diagram/row-text.js';
+import { type DiagramRow, coversEvent } from '../../views/diagram/rows.js';
+import { messageWords } from '../../views/words/message-words.js';
+import type { MessageView } from '../../views/trace/messages.js';
+import { formatList } from '../../views/words/words.js';
+import {
+  type DiagramLayout,
+  diagramLayoutOf,
+  type DiagramLine,
+  columnNamesLine,
+  diagramRowLines,
+  evidenceRowLines,
+  plainDiagramLine,
+  type DiagramView,
+  waitingLines,
+} from './diagram-view.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
+import { accent, bad, bold, dim, good, inverse, nodePaint, type Paint, plainPaint, warn } from '../terminal/look.js';
+import {
+  emptyListReason,
+  type HighlightedEvent,
+  listCountText,
+  listPaneRows,
+  listSettingsOf,
+  listTitleParts,
+  type ListView,
+  noMessagesText,
+  type PaneOptions,
+  titleRow,
+} from '../parts/list-pane.js';
+import { isDiagramFocused, type State } from '../state/state.js';
+import { shownEvidence } from '../state/tour.js';
+import { alignLeft, truncate, padStyled, wrapText } from '../terminal/width.js';
+
+type DiagramPaneOptions = PaneOptions & {
+  readonly view: DiagramView;
+  readonly highlightedEvent: HighlightedEvent | null;
+};
+
+/** Number of rows above the diagram: the title and the names of the columns. */
+const titleRows = 2;
+
+/** Number of rows for the details, including their title. The smallest screens have no details. */
+const detailRows = (rows: number): number => (rows >= 36 ? 8 : rows >= 17 ? 5 : rows >= 11 ? 3 : 0);
+
+export const diagramPageRows = (rows: number, isChosen: boolean): number =>
+  Math.max(1, rows - titleRows - (isChosen ? detailRows(rows) : 0));
+
+/** Paints the pane as exactly `rows` rows, each exactly `width` columns wide. */
+export function paintDiagram(options: DiagramPaneOptions): readonly string[] {
+  const { view, rows } = options;
+  if (!view.reusesLastPaint || view.paintedRows.length !== rows) view.paintedRows = repaintDiagram(options);
+  return view.paintedRows;
+}
+
+function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
+  const { state, facts, view, highlightedEvent, width, rows, glyphs } = options;
+  const configuration = facts.cluster.preset?.configuration;
+  const { window } = view;
+  const { chosen } = window;
+  const room = diagramPageRows(rows, chosen !== null);
+  const page = window.page(room);
+  const layout = configuration === undefined ? null : cachedDiagramLayout(state, facts, view, configuration, width);
+  const evidence = shownEvidence(state);
+  // Lines about waiting nodes are left out in the playground (it has no running clock) and in a violation's evidence.
+  const newest = window.follows && state.screen !== 'play' && evidence === undefined ? page.items.at(-1) : undefined;
+  const waiting = layout === null || newest === undefined ? [] : waitingLines(newest, layout, facts);
+  const drawnRows =
+    layout === null
+      ? []
+      : window.paint(page, Math.max(1, room - waiting.length), (row) => {
+          const lines = rowLines(row, layout, state);
+          if (chosen === null && evidence?.proof.some((event) => coversEvent(row, event)) === true)
+            return lines.map((line) => bad(inverse(alignLeft(plainDiagramLine(line), width))));
+          const isMarked =
+            chosen === null ? highlightedEvent !== null && coversEvent(row, highlightedEvent.event) : row === chosen;
+          return lines.map((line) => paintDiagramLine(line, row, width, isMarked));
+        });
+  const lines = [
+    ...drawnRows,
+    ...(newest === undefined
+      ? []
+      : waiting.map((line) => paintDiagramLine(line, { ...newest, nodes: [], lines: [] }, width, false))),
+  ];
+  const list: ListView = {
+    ...listSettingsOf(state, state.eventLog, facts),
+    itemNoun: 'row',
+    newerCount: window.follows ? null : window.newer,
+    matchCount: page.matchCount,
+    droppedCount: view.dropped,
+    olderItems: null,
+  };
+  const isPlayground = state.screen === 'play';
+  const hasHint = !isPlayground && evidence === undefined && window.follows && list.filter + list.search === '';
+  const pane = listPaneRows({
+    name: 'Diagram',
+    isFocused: isDiagramFocused(state),
+    parts: listTitleParts(list, {
+      followKey: isPlayground ? 'Esc' : 'F',
+      hint: hasHint ? `f filter, such as ${filterExample(facts)}` : '',
+    }),
+    countText: listCountText(list, facts),
+    headRows: layout === null ? [] : [paintColumnNames(layout, state)],
+    lines,
+    emptyReason: emptyListReason(list, noMessagesText(facts)),
+    width,
+    rows: titleRows + room,
+    glyphs,
+  });
+  const details = chosen === null || layout === null ? [] : rowDetails(chosen, options, layout.diagramNames);
+  return padRows([...pane, ...details], rows, width);
+}
+
+function rowLines(row: DiagramRow, layout: DiagramLayout, state: State): readonly DiagramLine[] {
+  const evidence = shownEvidence(state);
+  return evidence === undefined ? diagramRowLines(row, layout) : evidenceRowLines(row, layout, evidence);
+}
+
+/** The visible page of the diagram as plain text, for the clipboard. */
+export function plainDiagramText(state: State, facts: RunFacts, view: DiagramView, rows: number): string {
+  const configuration = facts.cluster.preset?.configuration;
+  if (configuration === undefined) return '';
+  const layout = cachedDiagramLayout(state, facts, view, configuration, state.columns);
+  const { items, itemsBelow } = view.window.page(diagramPageRows(rows, view.window.chosen !== null));
+  return [
+    columnNamesLine(layout).trimEnd(),
+    ...[...items, ...itemsBelow].flatMap((row) => rowLines(row, layout, state).map(plainDiagramLine)),
+  ].join('\n');
+}
+
+/** Returns the layout for these nodes and settings. The layout is cached until a node or setting changes. */
+function cachedDiagramLayout(
+  state: State,
+  { cluster }: RunFacts,
+  view: DiagramView,
+  configuration: ClusterLayout,
+  width: number,
+): DiagramLayout {
+  const { eventLog, diagram, screen } = state;
+  const ofEvidence = shownEvidence(state)?.nodes;
+  const shown = ofEvidence ?? tableOrder(cluster.nodes.values()).map(({ node }) => node);
+  const key = [
+    shown.length,
+    ofEvidence,
+    diagram.showsAllColumns,
+    screen,
+    width,
+    eventLog.showTimes,
+    eventLog.wrap,
+    eventLog.level,
+  ].join();
+  if (view.cachedLayout?.key === key && view.cachedLayout.configuration === configuration)
+    return view.cachedLayout.layout;
+  const layout = diagramLayoutOf({
+    configuration,
+    otherNodes: shown,
+    shownNodes: new Set(shown),
+    showsAllColumns: diagram.showsAllColumns || screen === 'play' || ofEvidence !== undefined,
+    diagramNames: view.diagramNamesFor(configuration),
+    width,
+    showTimes: eventLog.showTimes && screen !== 'play', // The playground has no running clock.
+    wrap: eventLog.wrap,
+    showRoutineMessages: eventLog.level === 'debug',
+  });
+  view.cachedLayout = { key, configuration, layout };
+  return layout;
+}
+
+const padRows = (lines: readonly string[], rows: number, width: number): string[] => [
+  ...lines.slice(0, rows),
+  ...Array<string>(Math.max(0, rows - lines.length)).fill(' '.repeat(width)),
+];
+
+/**
+ * Paints the names of the columns, with the selected node marked. A column that stands for several nodes shows the name
+ * of the selected node.
+ */
+function paintColumnNames(layout: DiagramLayout, state: State): string {
+  const { columnWidth, columns, width } = layout;
+  const { selected, focus } = state;
+  const start = columnNamesLine({ ...layout, columns: [] });
+  const names = columns.map(({ nodes, label }) => {
+    const isSelected = selected !== null && nodes.includes(selected);
+    const name = isSelected && nodes.length > 1 ? layout.diagramNames.label(selected) : label;
+    const text = truncate(name, columnWidth - 1);
+    const paint = isSelected ? (focus === 'nodes' ? inverse : bold) : nodes.length === 1 ? columnPaint(nodes[0]) : dim;
+    return paint(text) + ' '.repeat(columnWidth - text.length);
+  });
+  return padStyled(dim(start) + names.join(''), width);
+}
+
+const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : nodePaint(node));
+/**
+ * Splits the drawing in a row into parts with one style each: lifelines are dim, lost messages have the error colour,
+ * and arrows have the sender's colour.
+ */
+const lifelinePattern = new RegExp(
+  `[${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone} ` +
+    `]+|${diagramCharacters.lost}|[^${diagramCharacters.lifeline}${diagramCharacters.paused}${diagramCharacters.gone}${diagramCharacters.lost} ]+`,
+  'g',
+);
+
+function paintDiagramLine(line: DiagramLine, row: DiagramRow, width: number, isMarked: boolean): string {
+  if (isMarked) return inverse(alignLeft(plainDiagramLine(line), width));
+  const { time, lifelines, actorText, text, isSeparator } = line;
+  if (isSeparator) {
+    const paint = row.turningPoint === null ? dim : row.turningPoint.type === 'chosen' ? good : accent;
+    return padStyled(dim(time) + paint(text), width);
+  }
+  const own = columnPaint(row.nodes[0]);
+  const drawn = lifelines.replace(lifelinePattern, (part) => {
+    if (part === diagramCharacters.lost) return bad(part);
+    return part.includes(diagramCharacters.lifeline) ||
+      part.includes(diagramCharacters.gone) ||
+      part.includes(diagramCharacters.paused) ||
+      part.trim() === ''
+      ? dim(part)
+      : own(part);
+  });
+  const isWarning = row.lines.some(({ level }) => level === 'warning' || level === 'error');
+  const isQuiet = row.lines.every(({ level }) => level === 'debug');
+  const paint = isWarning ? warn : isQuiet ? dim : plainPaint;
+  return padStyled(dim(time) + drawn + own(actorText) + paint(text), width);
+}
+
+/** Describes the row at the cursor: its sentence in full, the explanation, and each message with its fate. */
+function rowDetails(row: DiagramRow, options: DiagramPaneOptions, diagramNames: DiagramNames): readonly string[] {
+  const { facts, width, rows, glyphs } = options;
+  const room = detailRows(rows);
+  if (room === 0) return [];
+  const rightText = `Enter: ${options.state.screen === 'play' ? 'rewind' : 'jump'} to this time, y: explain decision`;
+  const name = `Event ${row.event}`;
+  const title = titleRow({ name, focused: false, parts: [], rightText, width, glyphs });
+  const lesson = facts.selectedRow?.explanation ?? [];
+  const isTaught = lesson.length > 0 && row.lines.filter(({ level }) => level !== 'debug').length < 2;
+  const own = isTaught ? [] : [`${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trimStart()];
+  const sent = sentMessagesText(row.messages, diagramNames);
+  const text = wrapText([...own, ...lesson].join(' '), width - 2).slice(0, room - (sent === '' ? 1 : 2));
+  const lines = text.map((line) => alignLeft(` ${line}`, width));
+  return [title, ...lines, ...(sent === '' ? [] : [accent(alignLeft(` ${sent}`, width))])];
+}
+
+/** Lists messages and their receivers, such as "prepare 1.p2 to a3, a4 (lost), a5 after 3.0 ms". */
+function sentMessagesText(messages: readonly MessageView[], diagramNames: DiagramNames): string {
+  const byWords = new Map<string, string[]>();
+  for (const message of messages) {
+    const words = messageWords(message.message, diagramNames.ballotText);
+    const receivers = byWords.get(words) ?? [];
+    byWords.set(words, receivers);
+    receivers.push(`${diagramNames.label(message.to)}${deliveryText(message)}`);
+  }
+  return [...byWords].map(([words, receivers]) => `${words} to ${formatList(receivers)}`).join('; ');
+}
+
+export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: MessageView): string {
+  if (endedAtMs !== null && (state === 'delivered' || state === 'duplicated')) {
+    return ` after ${(endedAtMs - sentAtMs).toFixed(1)} ms${state === 'duplicated' ? ', twice' : ''}`;
+  }
+  return ` (${state}${stateDetail === '' ? '' : `: ${stateDetail}`})`;
+}
+
+/** Returns example filters that name nodes of this run, such as "a3, 1.p0 or decree 0". */
+export function filterExample(facts: RunFacts): string {
+  const labelWith = (...roles: readonly Role[]): string =>
+    nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';
+  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or text from a message`;
+  return (
+    `${labelWith('acceptor', 'replica')}, 1.${labelWith('proposer', 'replica')} ` +
+    `or ${protocolScreenOf(facts).decisionUnit} 0`
+  );
+}

@@ -1,0 +1,334 @@
+/** Keeps the rows of the open diagram, with their filter and the cursor. Formats the rows as lines. */
+import type { ClusterLayout } from '../../paxos/configuration.js';
+import {
+  type DiagramNames,
+  diagramNamesOf,
+  isRowAboutNode,
+  rowFilterOf,
+  rowSentence,
+  searchableRowText,
+  actingNodeNames,
+  shortRowSentence,
+} from '../../views/diagram/row-text.js';
+import {
+  type DiagramRow,
+  DiagramRows,
+  coversEvent,
+  visibleMessages,
+  isShownAtLevel,
+  type RowSources,
+} from '../../views/diagram/rows.js';
+import { type Direction, ListWindow } from '../state/list-window.js';
+import type { RunFacts } from '../state/facts.js';
+import type { State } from '../state/state.js';
+import { shownEvidence } from '../state/tour.js';
+import type { EvidenceEvents } from '../../timeline/timeline.js';
+import { waitingNodes } from '../../views/cluster/waits.js';
+import { formatSeconds } from '../../views/words/words.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import {
+  createDiagramColumns,
+  diagramCharacters,
+  type DiagramColumns,
+  drawDiagramRow,
+} from '../../views/diagram/drawing.js';
+import { alignLeft, alignRight, truncate, widthOf, wrapText } from '../terminal/width.js';
+
+const diagramRowsMax = 5_000;
+/** Maximum number of events that become rows in one repaint. If more have arrived, the excess is skipped. */
+const eventsPerPaintMax = 100;
+const skippedPaintsMax = 6;
+/**
+ * Number of newest events that become rows when the diagram opens on a long run. Older events follow when the user
+ * scrolls to them, or if the newest events give too few rows.
+ */
+const initialEventCount = 1_000;
+const initialDiagramRowsMin = 100;
+/** When events arrive too fast, the diagram skips some. It fills the gaps after keeping up for this many frames. */
+const calmPaintsBeforeCatchUp = 12;
+
+/** Whether the previous frame can be reused. It cannot if the clock has moved on a second or the user has acted. */
+const isScreenUnchanged = (one: State, other: State | null): boolean =>
+  one.nowMs === other?.nowMs &&
+  one.diagram === other.diagram &&
+  one.evidence === other.evidence &&
+  one.eventLog === other.eventLog &&
+  one.selected === other.selected &&
+  one.focus === other.focus &&
+  one.columns === other.columns &&
+  one.rows === other.rows;
+
+export class DiagramView {
+  window = new ListWindow<DiagramRow>();
+  readonly #sources: RowSources;
+  #rows: DiagramRows | null = null;
+  #isWhole = false;
+  /**
+   * Number of successive paints that were skipped. In a flood of events, the rows change faster than anyone can read.
+   * So most paints show the same rows as before.
+   */
+  #skippedPaints = 0;
+  #isFlood = false;
+  #calmPaints = 0;
+  /** The last tick of the clock, with the number of events at that time. */
+  #tick = { atMs: 0, newest: 0 };
+  #state: State | null = null;
+  /** The rows that were painted last. */
+  paintedRows: readonly string[] = [];
+  cachedLayout: { readonly key: string; readonly configuration: ClusterLayout; readonly layout: DiagramLayout } | null =
+    null;
+  #cachedNames: { readonly configuration: ClusterLayout; readonly diagramNames: DiagramNames } | null = null;
+
+  constructor(sources: RowSources) {
+    this.#sources = sources;
+  }
+
+  get reusesLastPaint(): boolean {
+    return this.#skippedPaints > 0;
+  }
+
+  /** Number of older rows that were dropped. */
+  get dropped(): number {
+    return this.#rows?.dropped ?? 0;
+  }
+
+  /** Makes rows from new events. Does nothing while the diagram is closed. */
+  update(state: State, facts: RunFacts): void {
+    this.#skippedPaints =
+      this.#isFlood && this.#skippedPaints < skippedPaintsMax && isScreenUnchanged(state, this.#state)
+        ? this.#skippedPaints + 1
+        : 0;
+    if (this.reusesLastPaint) return;
+    this.#state = state;
+    const configuration = facts.cluster.preset?.configuration;
+    if (!state.diagram.isShown || configuration === undefined) {
+      if (this.#rows !== null) this.window = new ListWindow();
+      this.#rows = null;
+      this.#isFlood = false;
+      return;
+    }
+    const { level, onlySelectedNode, filter } = state.eventLog;
+    const { selected } = state;
+    const isWhole = level === 'debug';
+    const wanted = onlySelectedNode ? selected : null;
+    const needsAll = !state.diagram.follow || wanted !== null || filter !== '' || facts.kind === 'recorded';
+    const isCalm = this.#isQuiet(state) || this.#calmPaints >= calmPaintsBeforeCatchUp;
+    const stoodAt = this.window.chosen ?? this.window.page(1).items[0] ?? null;
+    const diagramNames = this.diagramNamesFor(configuration);
+    const holds = rowFilterOf(filter, diagramNames);
+    // The playground's setup commands have no sentence, so they get no row.
+    const isPlayground = state.screen === 'play';
+    const evidence = shownEvidence(state);
+    const key = `${level} ${onlySelectedNode ? selected : ''} ${filter} ${state.evidence?.index}`;
+    const matches = (row: DiagramRow): boolean => {
+      if (evidence !== undefined)
+        return (
+          row.nodes.length > 0 && [...evidence.proof, ...evidence.senders].some((event) => coversEvent(row, event))
+        );
+      if (row.event <= (state.guide?.firstEvent ?? 0) && row.turningPoint === null) return false;
+      if (!isShownAtLevel(row, level) || (isPlayground && rowSentence(row, diagramNames) === '')) return false;
+      if (wanted === null && filter === '') return true;
+      const drawn = { ...row, messages: visibleMessages(row, isWhole) };
+      return (wanted === null || isRowAboutNode(drawn, wanted)) && holds(drawn);
+    };
+    const take = (rows: DiagramRows, eventsMax: number): boolean => {
+      const isFlood = rows.addNewRows(this.#sources, eventsMax);
+      this.window.update(rows.rows, key, matches);
+      return isFlood;
+    };
+    const hasGaps = this.#rows?.hasSkippedEvents === true;
+    if (this.#rows !== null && isWhole === this.#isWhole && !(hasGaps && (needsAll || isCalm))) {
+      this.#isFlood = take(this.#rows, needsAll ? Number.POSITIVE_INFINITY : eventsPerPaintMax);
+      this.#calmPaints = this.#isFlood ? 0 : this.#calmPaints + 1;
+      return;
+    }
+    this.#calmPaints = 0;
+    this.#isWhole = isWhole;
+    this.#isFlood = false;
+    const steps = needsAll || hasGaps ? [] : [initialEventCount, 8 * initialEventCount];
+    for (const eventsMax of [...steps, Number.POSITIVE_INFINITY]) {
+      this.#rows = new DiagramRows(diagramRowsMax, isWhole);
+      this.window = new ListWindow();
+      if (!take(this.#rows, eventsMax) || this.window.page(1).matchCount >= initialDiagramRowsMin) break;
+    }
+    // The rows were created again, so the cursor must return to its event.
+    if (!state.diagram.follow && stoodAt !== null) {
+      this.window.findNext(({ event }) => event <= stoodAt.event, -1);
+    }
+  }
+
+  /** Whether the last second brought no event log line and no message. Between clock ticks, this returns false. */
+  #isQuiet({ nowMs }: State): boolean {
+    if (nowMs === this.#tick.atMs) return false;
+    const { log, messages } = this.#sources;
+    const newest = (log.lines.at(-1)?.id ?? 0) + (messages.messages.at(-1)?.id ?? 0);
+    const isQuiet = newest === this.#tick.newest;
+    this.#tick = { atMs: nowMs, newest };
+    return isQuiet;
+  }
+
+  /** Moves the cursor to the next row that contains these words. Returns false if there is no such row. */
+  findNextRow(words: string, direction: Direction): boolean {
+    const speech = this.#cachedNames?.diagramNames;
+    if (speech === undefined) return false;
+    return this.window.findNext((row) => searchableRowText(row, speech).includes(words), direction);
+  }
+
+  diagramNamesFor(configuration: ClusterLayout): DiagramNames {
+    if (this.#cachedNames?.configuration !== configuration) {
+      this.#cachedNames = { configuration, diagramNames: diagramNamesOf(configuration) };
+    }
+    return this.#cachedNames.diagramNames;
+  }
+}
+
+// Formats rows as lines of one width: time, lifelines and sentence. The pane paints these lines, and `export` writes
+// them.
+
+export type DiagramLayout = DiagramColumns & {
+  readonly diagramNames: DiagramNames;
+  readonly width: number;
+  readonly showTimes: boolean;
+  /** Whether long sentences are wrapped beside the lifelines. Otherwise they are cut. */
+  readonly wrap: boolean;
+  /** Whether acknowledgements and heartbeats are drawn. */
+  readonly showRoutineMessages: boolean;
+};
+
+export type DiagramLine = {
+  /** The time and a space; empty if times are hidden. */
+  readonly time: string;
+  readonly lifelines: string;
+  /** The label of the acting node; empty in the continuation of a wrapped line. */
+  readonly actorText: string;
+  readonly text: string;
+  /** Whether the line crosses all lifelines. */
+  readonly isSeparator: boolean;
+};
+
+const timeColumnWidth = 9;
+/**
+ * Maximum share of the width for the lifelines. `folded` is the default. `open` applies once the user has asked for one
+ * column per node.
+ */
+const lifelinesWidthRatioMax = { folded: 0.55, open: 0.75 } as const;
+/** Preferred share of the width for the lifelines. If all columns fit into it, the sentences get the rest. */
+const lifelinesWidthRatioWanted = 0.42;
+
+export function diagramLayoutOf(
+  options: Omit<DiagramLayout, 'columns' | 'columnWidth' | 'lifelineOffsets'> & {
+    readonly configuration: ClusterLayout;
+    readonly otherNodes: readonly NodeId[];
+    readonly shownNodes: ReadonlySet<NodeId> | null;
+    readonly showsAllColumns: boolean;
+  },
+): DiagramLayout {
+  const { configuration, otherNodes: unconfiguredNodes, shownNodes, showsAllColumns: isUnfolded, ...layout } = options;
+  const left = layout.width - (layout.showTimes ? timeColumnWidth : 0);
+  const widthMax = Math.floor(left * (isUnfolded ? lifelinesWidthRatioMax.open : lifelinesWidthRatioMax.folded));
+  const preferredWidth = Math.floor(left * lifelinesWidthRatioWanted);
+  return {
+    ...layout,
+    ...createDiagramColumns({ configuration, unconfiguredNodes, shownNodes, isUnfolded, widthMax, preferredWidth }),
+  };
+}
+
+export function columnNamesLine({ columns, columnWidth, showTimes }: DiagramLayout): string {
+  const names = columns.map(({ label }) => alignLeft(truncate(label, columnWidth - 1), columnWidth)).join('');
+  return `${showTimes ? alignLeft('    time', timeColumnWidth) : ''}${names}`;
+}
+
+export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonly DiagramLine[] {
+  const { diagramNames, width, showTimes, wrap } = layout;
+  const time = showTimes ? `${alignRight(formatSeconds(row.atMs), timeColumnWidth - 1)} ` : '';
+  const blank = ' '.repeat(time.length);
+  const sentence = shortRowSentence(row, diagramNames);
+  if (row.nodes.length === 0) return separatorLines(sentence, row.turningPoint !== null, time, width, wrap);
+  const lifelines = `${drawDiagramRow(row, visibleMessages(row, layout.showRoutineMessages), layout)} `;
+  const room = Math.max(1, width - time.length - lifelines.length);
+  const actors = actingNodeNames(row, diagramNames, sentence);
+  const whole = `${actors} ${sentence}`;
+  const [first = '', ...rest] = wrap ? wrapText(whole, room) : [truncate(whole, room)];
+  const isNamed = first.startsWith(`${actors} `);
+  const below = rest.length === 0 ? '' : `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
+  return [
+    {
+      time,
+      lifelines,
+      actorText: isNamed ? actors : '',
+      text: isNamed ? first.slice(actors.length) : first,
+      isSeparator: false,
+    },
+    ...rest.map((text) => ({ time: blank, lifelines: below, actorText: '', text, isSeparator: false })),
+  ];
+}
+
+/**
+ * Formats a diagram row for the evidence of a violation, leaving out uninvolved nodes. If the row is part of the proof,
+ * a "!!" line below it explains why.
+ */
+export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
+  const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
+  // Messages to nodes outside the evidence are hidden, unless the row has no event log line to show instead.
+  const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
+  const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
+  const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
+  const room = Math.max(1, layout.width - time.length - lifelines.length - 3);
+  const marks = evidence.texts
+    .filter((_, index) => coversEvent(row, evidence.proof[index] ?? 0))
+    .flatMap((text) => wrapText(text, room))
+    .map((text) => ({ time, lifelines, actorText: '', text: `!! ${text}`, isSeparator: false }));
+  return [...diagramRowLines({ ...row, nodes: row.nodes.filter(isShown), messages }, layout), ...marks];
+}
+
+/**
+ * Returns the bottom lines of a live diagram, which say which nodes are waiting and for how long. Returns no lines if
+ * no node is waiting.
+ */
+export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: RunFacts): readonly DiagramLine[] {
+  const waits = [...waitingNodes(facts)];
+  const lifelines = drawDiagramRow({ ...newest, nodes: [] }, [], layout);
+  const marked = [...lifelines];
+  for (const node of waits.flatMap(([, nodes]) => nodes)) {
+    const offset = layout.lifelineOffsets.get(node);
+    if (offset !== undefined) marked[offset] = diagramCharacters.waiting;
+  }
+  const texts = waits.map(
+    ([wait, nodes]) => `${actingNodeNames({ ...newest, nodes }, layout.diagramNames, wait)} ${wait}`,
+  );
+  const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
+  const room = layout.width - time.length - lifelines.length - 1;
+  const [first = '', ...rest] = layout.wrap ? wrapText(texts.join('; '), room) : [truncate(texts.join('; '), room)];
+  const line = { time, actorText: '', isSeparator: false };
+  return [
+    ...(waits.length === 0 ? [] : [{ ...line, lifelines: `${marked.join('')} `, text: first }]),
+    ...(rest.length === 0 ? [] : [{ ...line, lifelines: `${lifelines} `, text: truncate(rest.join(' '), room) }]),
+  ];
+}
+
+/** Draws a line across the diagram: a heavy one for a turning point, a light one for an event of the whole cluster. */
+function separatorLines(
+  sentence: string,
+  isTurn: boolean,
+  time: string,
+  width: number,
+  wrap: boolean,
+): readonly DiagramLine[] {
+  const sign = isTurn ? '═' : diagramCharacters.line;
+  const room = Math.max(1, width - time.length - 5);
+  const pieces = wrap ? wrapText(sentence, room) : [truncate(sentence, room)];
+  return pieces.map((piece, index) => {
+    const text = `${sign.repeat(3)} ${piece} `;
+    const rest = sign.repeat(Math.max(0, width - time.length - widthOf(text)));
+    return {
+      time: index === 0 ? time : ' '.repeat(time.length),
+      lifelines: '',
+      actorText: '',
+      text: text + rest,
+      isSeparator: true,
+    };
+  });
+}
+
+export const plainDiagramLine = ({ time, lifelines, actorText, text }: DiagramLine): string =>
+  `${time}${lifelines}${actorText}${text}`.trimEnd();

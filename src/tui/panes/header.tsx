@@ -1,0 +1,306 @@
+/**
+ * The header: the name of the run, its decisions, the verdict about safety, and the sentence that matters most at the
+ * moment.
+ */
+import { isObstacle } from '../../checker/blocked/obstacles.js';
+import { tableOrder } from '../../views/cluster/node-cells.js';
+import { Box } from 'ink';
+import { type RunFacts, nodesOf } from '../state/facts.js';
+import type { State } from '../state/state.js';
+import { looks } from '../terminal/look.js';
+import { Backdrop, Paragraph, SegmentRow, type Segment } from '../parts/rows.js';
+import { formatQuantity, formatSeconds } from '../../views/words/words.js';
+import { faultsInForce } from '../state/faults-in-force.js';
+import { targetName } from '../state/menu.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import { formatRatio } from '../../views/faults/fault-grammar.js';
+import { widthOf } from '../terminal/width.js';
+import { paces } from '../../faults/pace.js';
+import { printable } from '../../views/words/printable.js';
+
+type Props = {
+  readonly state: State;
+  readonly facts: RunFacts;
+  /** Number of rows: three on a screen with at least 18 rows, else one. A long sentence may need one more row. */
+  readonly rows: number;
+};
+
+export function Header({ state, facts, rows }: Props) {
+  const isViolated = facts.verdict.state === 'violated';
+  const sentence = headerSentence(state, facts);
+  const isOneRow = rows === 1 || (rows === 2 && (sentence.isUrgent || isViolated));
+  const lines = isOneRow
+    ? [oneRowHeaderSegments(state, facts)]
+    : [runSegments(state, facts), resultSegments(facts, state.columns)];
+  const alarm = isViolated ? looks.alarm : null;
+  const sentenceSize = { columns: state.columns - 1, rowsMax: rows - lines.length };
+  return (
+    <Box flexDirection="column" height={rows}>
+      {alarm !== null && <Backdrop columns={state.columns} rows={rows} {...alarm} />}
+      {lines.map((segments, index) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no id; the position identifies a line.
+        <SegmentRow key={index} segments={segments} columns={state.columns} look={alarm} />
+      ))}
+      {rows > lines.length && (
+        <Box paddingLeft={1}>
+          <Paragraph text={sentence.text} {...sentenceSize} {...(alarm ?? sentence.look)} />
+        </Box>
+      )}
+    </Box>
+  );
+}
+
+/** The name with which the user opened the run, or else the name of its preset. */
+const runName = ({ openedTarget }: State, { cluster }: RunFacts): string =>
+  openedTarget === null || openedTarget.type === 'step' ? (cluster.preset?.name ?? '') : targetName(openedTarget);
+
+function runSegments(state: State, facts: RunFacts): readonly Segment[] {
+  const { cluster } = facts;
+  const name = runName(state, facts);
+  const decree = protocolScreenOf(facts).openDecree(facts);
+  // Processes, pace and time are unknown before the first record. So only the name is shown.
+  if (cluster.preset === null) return [{ text: name, look: looks.bold }];
+  return [
+    { text: name, look: looks.bold },
+    ...sessionKindSegments(facts),
+    ...viewedEventSegments(state, facts),
+    ...(facts.branchComparison === null
+      ? []
+      : [{ text: `branched at event ${facts.branchComparison.event}`, look: looks.accent }]),
+    { text: runningNodesText(facts), look: cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn },
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
+      ? [{ text: `pace ${facts.pace}`, look: looks.plain }]
+      : []),
+    ...(decree === null ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
+    ...(facts.viewedEvent === null ? [{ text: timeText(facts), look: looks.plain }] : []),
+    { text: cluster.preset.title, look: looks.dim },
+  ];
+}
+
+function resultSegments(facts: RunFacts, width: number): readonly Segment[] {
+  const whole = verdictFaultsAndOutcome(facts, false);
+  const columns = whole.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + 2), 0);
+  return columns <= width ? whole : verdictFaultsAndOutcome(facts, true);
+}
+
+/** The faults come before the outcome, so that a narrow screen never hides them. */
+function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const { pendingRecordCount } = facts;
+  return [
+    verdictSegment(facts),
+    ...readProgressSegments(facts),
+    ...faultSegments(facts, isShort),
+    ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
+    ...(pendingRecordCount > 0 ? [{ text: `${pendingRecordCount} records still to read`, look: looks.dim }] : []),
+  ];
+}
+
+/** The share of the recording that has been read. The verdict beside it covers only that part. */
+function readProgressSegments({ readShare }: RunFacts): readonly Segment[] {
+  const percent = Math.floor(100 * (readShare?.() ?? 1));
+  return percent < 100 ? [{ text: `${percent} % read`, look: looks.warn }] : [];
+}
+
+/** Segments for a screen with few rows, where the header has only one row. */
+function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[] {
+  const name = { text: runName(state, facts), look: looks.bold };
+  if (facts.cluster.preset === null) return [name, verdictSegment(facts), ...readProgressSegments(facts)];
+  return [
+    verdictSegment(facts),
+    ...readProgressSegments(facts),
+    ...viewedEventSegments(state, facts),
+    name,
+    ...stuckSegments(facts),
+    ...faultSegments(facts, true),
+    ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
+    ...protocolScreenOf(facts).outcomeSegments(facts, true),
+    { text: runningNodesText(facts), look: looks.plain },
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
+      ? [{ text: facts.pace, look: looks.plain }]
+      : []),
+    { text: timeText(facts), look: looks.plain },
+  ];
+}
+
+/** Says briefly that nothing can be decided, and names the key that shows the whole reason. */
+function stuckSegments(facts: RunFacts): readonly Segment[] {
+  const { stuck } = facts.verdict;
+  if (stuck === null || isElecting(facts)) return [];
+  return [{ text: `${isObstacle(stuck, 'noQuorum') ? 'no quorum' : 'stuck'}: i`, look: looks.warn }];
+}
+
+function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly Segment[] {
+  if (kind === 'recorded') return [{ text: 'recording', look: looks.accent }];
+  if (kind === 'simulated') return [{ text: `simulation, seed ${cluster.preset?.seed}`, look: looks.accent }];
+  return kind === 'live' && !mayControl ? [{ text: 'view only', look: looks.accent }] : [];
+}
+
+/** Header segments that say which past event is shown, and which key returns to the present. */
+function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, kind }: RunFacts): readonly Segment[] {
+  if (viewedEvent === null) return [];
+  const kept = events.discarded === 0 ? '' : ` (kept from ${events.first} on)`;
+  const place = `event ${viewedEvent.event} of ${events.total}${kept}, ${formatSeconds(viewedEvent.atMs)} s`;
+  if (playbackSpeed !== null) {
+    const pace = playbackSpeed >= 1 ? `${playbackSpeed}x` : `1/${1 / playbackSpeed}x`;
+    return [{ text: ` ${place}: plays ${pace}, m pauses `, look: looks.warnChip }];
+  }
+  if (viewedEvent.isPast)
+    return [{ text: ` ${place}: E returns to ${kind === 'recorded' ? 'the end' : 'now'} `, look: looks.warnChip }];
+  return [{ text: ` stopped at ${place}: s runs `, look: looks.warnChip }];
+}
+
+/** Segments with the loss on all links, the number of other faults and held messages, and their keys. */
+function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const { lossRatio } = facts.cluster;
+  const loss = lossRatio > 0 ? [`loss ${formatRatio(lossRatio)}${isShort ? '' : ' on all links'}`] : [];
+  const others = faultsInForce(facts).length - loss.length;
+  const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'more fault' : 'fault')] : loss;
+  const held = facts.heldMessages.length;
+  return [
+    ...(faults.length > 0 ? [{ text: `${faults.join(', ')} (press B)`, look: looks.warn }] : []),
+    ...(held > 0 ? [{ text: `${held} held (h)`, look: looks.warn }] : []),
+  ];
+}
+
+function runningNodesText({ cluster }: RunFacts): string {
+  const nodes = tableOrder(cluster.nodes.values());
+  return `${nodes.filter(({ processState }) => processState === 'up').length}/${nodes.length} up`;
+}
+
+function verdictSegment(facts: RunFacts): Segment {
+  const { verdict, cluster } = facts;
+  const isHeard = [...cluster.nodes.values()].some(({ processState }) => processState !== 'unheard');
+  if (!isHeard && verdict.state === 'holds') return { text: 'nothing to check yet', look: looks.dim };
+  if (verdict.state === 'violated') {
+    const more = verdict.violationCount > 1 ? ` and ${verdict.violationCount - 1} more` : '';
+    return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''}${more} (v)`, look: looks.alarm };
+  }
+  if (verdict.isOnlyUnwatched) return { text: ' no violation seen ', look: looks.warnChip };
+  if (verdict.state === 'unknown') return { text: ' unknown ', look: looks.warnChip };
+  if (verdict.checked.length === 0) return { text: ' not checked ', look: looks.warnChip };
+  return isVerdictLate(facts)
+    ? { text: ' safe so far ', look: looks.warnChip }
+    : { text: ' safe ', look: looks.goodChip };
+}
+
+/** Formats the time of the run. Virtual time is shown exactly. */
+const timeText = ({ kind, elapsedMs }: RunFacts): string =>
+  kind === 'simulated' ? `virtual ${formatSeconds(elapsedMs)} s` : elapsedText(elapsedMs);
+
+function elapsedText(elapsedMs: number): string {
+  const seconds = Math.floor(elapsedMs / 1_000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+}
+
+/**
+ * The header warns if a node's trace records are delayed by more than this. Workers send records at least every 50 ms,
+ * so the node must be paused or broken.
+ */
+const verdictDelayMaxMs = 1_500;
+
+/**
+ * Time after the start of a run during which a missing leader is normal. During this time, the header says that a
+ * leader is being elected. In slow motion, the time is longer.
+ */
+const electionGraceMs = 10_000;
+
+/**
+ * Whether a node's trace records are so overdue that the header should say so. The checker cannot check later events
+ * until these records arrive.
+ */
+function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
+  return verdict.pendingSinceMs !== null && elapsedMs - verdict.pendingSinceMs > verdictDelayMaxMs;
+}
+
+/** Minimum width of the screen at which the description of an event usually fits into one row. */
+const wideHeaderColumnsMin = 120;
+
+/**
+ * Number of extra header rows: 1 if an important sentence does not fit into one row. A narrow screen always has the
+ * extra row while it shows a past event, so that the layout does not jump as the user steps through events.
+ */
+export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
+  const { text, isUrgent } = headerSentence(state, facts);
+  const isStepping = facts.viewedEvent !== null && state.columns < wideHeaderColumnsMin;
+  return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
+}
+
+/** Shortens a sentence to the whole clauses that fit. If even the first clause is too long, it is cut. */
+function fitWholeClauses(text: string, width: number): string {
+  if (widthOf(text) <= width) return text;
+  const ends = [...text.matchAll(/[;,.] /g)].map(({ index }) => index).filter((index) => index <= width);
+  return text.slice(0, ends.at(-1) ?? text.length);
+}
+
+/** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
+function isElecting(facts: RunFacts): boolean {
+  const { cluster, verdict, elapsedMs } = facts;
+  // The verdict may lag behind the node table, so the election is over only when both show a leader.
+  const hasLeader = cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader');
+  if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
+  return nodesOf(facts).every(
+    ({ processState, lossRatio, mustAbstain }) =>
+      (processState === 'up' || processState === 'starting') && lossRatio < 1 && !mustAbstain,
+  );
+}
+
+/** Describes the past event that the screen shows. The header's sentence starts with this text. */
+function viewedEventText({ viewedEvent }: RunFacts): string {
+  const text = `${viewedEvent?.nodeLabel ?? ''} ${viewedEvent?.text ?? ''}`.trim();
+  return text === '' ? '' : `${text}. `;
+}
+
+type HeaderSentence = Segment & { readonly isUrgent: boolean };
+
+/**
+ * The sentence of the header. Values may contain any characters, so the text is made printable before it is measured
+ * and cut.
+ */
+export function headerSentence(state: State, facts: RunFacts): HeaderSentence {
+  const sentence = rawHeaderSentence(state, facts);
+  return { ...sentence, text: printable(sentence.text) };
+}
+
+function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
+  const { verdict, endReason, cluster } = facts;
+  const violation = verdict.violations[state.evidence?.index ?? 0];
+  if (violation !== undefined) return { text: violation.text, look: looks.bad, isUrgent: true };
+  if (state.screen === 'opening') return { text: 'Starting the run...', look: looks.dim, isUrgent: false };
+  if (state.screen === 'closing') {
+    return {
+      text: facts.kind === 'live' ? 'Ending the processes...' : 'Ending the run...',
+      look: looks.warn,
+      isUrgent: true,
+    };
+  }
+  // The header mentions the end of a recording only if the file could not be read completely.
+  const isReadWhole = (facts.readShare?.() ?? 1) >= 1;
+  if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
+    return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
+  if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
+    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
+    return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
+  }
+  // Nobody can propose a value during a lecture, so the advice to propose one is left out.
+  const isUselessAdvice = state.guide?.isLecture === true && isObstacle(verdict.stuck, 'noValue');
+  if (verdict.stuck !== null && !isUselessAdvice) {
+    return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
+  }
+  if (verdict.isOnlyUnwatched) {
+    const text = 'No violation since this dashboard attached; earlier events are unknown (press i)';
+    return { text, look: looks.dim, isUrgent: false };
+  }
+  if (verdict.state === 'unknown' && verdict.unknown[0] !== undefined) {
+    return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
+  }
+  if (verdict.state === 'holds' && isVerdictLate(facts)) {
+    const text = `${verdict.pending} events are not checked yet: some nodes have yet to report earlier events`;
+    return { text, look: looks.warn, isUrgent: true };
+  }
+  if (facts.viewedEvent !== null) {
+    const { nodeLabel, text } = facts.viewedEvent;
+    return { text: `${nodeLabel} ${text}`.trimStart(), look: looks.accent, isUrgent: false };
+  }
+  const text = cluster.preset === null ? 'Starting the run...' : (cluster.preset.teaches ?? '');
+  return { text: fitWholeClauses(text, state.columns - 1), look: looks.dim, isUrgent: false };
+}

@@ -1,0 +1,207 @@
+/** The node table. Each node has a row or, where there is no room for rows, a small cell. */
+import { prefersWholeRow, tableOrder } from '../../views/cluster/node-cells.js';
+import { Box, Text } from 'ink';
+import { memo } from 'react';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { printable } from '../../views/words/printable.js';
+import type { RunFacts } from '../state/facts.js';
+import { Backdrop } from '../parts/rows.js';
+import type { Layout } from './layout.js';
+import { protocolScreenOf } from '../protocols/protocols.js';
+import type { State } from '../state/state.js';
+import { type Glyphs, type Look, looks } from '../terminal/look.js';
+import {
+  type Column,
+  columnsByScreen,
+  nameColumn,
+  stateCharacter,
+  stateColumn,
+  textColumn,
+  worstFaultText,
+} from '../parts/column.js';
+
+type Props = {
+  readonly state: State;
+  readonly facts: RunFacts;
+  readonly layout: Layout;
+  readonly glyphs: Glyphs;
+};
+
+export function NodeTable({ state, facts, layout, glyphs }: Props) {
+  const { columns: width, nodeTable } = layout;
+  if (nodeTable.rows === 0) return null;
+  const { visibleLines, linesAbove, lineCount } = tableLines(state, facts, layout);
+  const protocol = protocolScreenOf(facts);
+  const rowColumns = protocol
+    .columns(width)
+    .filter(({ isForClientsOrLearners }) => nodeTable.shape === 'rows' || !isForClientsOrLearners);
+  const nodes = tableOrder(facts.cluster.nodes.values());
+  const cellWidth = cellWidthOf(layout);
+  const nameWidth = Math.max(nameWidthMin, ...nodes.map(({ label }) => label.length + 1));
+  const titles = (columns: readonly Column[]) =>
+    columns.map((column) => (
+      <Cell key={column.title} column={column} nameWidth={nameWidth} text={column.title} {...looks.dim} />
+    ));
+  return (
+    <Box flexDirection="column" height={1 + nodeTable.rows}>
+      <Box paddingLeft={marginWidth}>
+        <Box flexGrow={1} flexBasis={0} overflow="hidden">
+          {titles(nodeTable.shape === 'all-cells' ? [nodesTitle] : rowColumns)}
+        </Box>
+        {visibleLines.length < lineCount && (
+          <Text {...looks.dim}>
+            {` lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} of ${lineCount}`}
+          </Text>
+        )}
+      </Box>
+      {visibleLines.map((line, index) => (
+        <Box key={line[0]?.node ?? 'titles'}>
+          {line.length === 0 &&
+            visibleLines[index + 1]?.map(({ node }) => (
+              <Box key={node} width={cellWidth} paddingLeft={marginWidth}>
+                {titles(cellColumns(cellWidth))}
+              </Box>
+            ))}
+          {line.map((node) => {
+            const isWhole = hasOwnLine(node, nodeTable);
+            const wholeColumns = node.client === null ? rowColumns : protocol.clientColumns(width);
+            return (
+              <NodeRow
+                key={node.node}
+                node={node}
+                facts={facts}
+                columns={isWhole ? wholeColumns : cellColumns(cellWidth)}
+                nameWidth={nameWidth}
+                width={isWhole ? width : cellWidth}
+                pointer={node.node === state.selected ? glyphs.pointer : ' '}
+                isInverse={node.node === state.selected && state.focus === 'nodes'}
+              />
+            );
+          })}
+        </Box>
+      ))}
+    </Box>
+  );
+}
+
+/** Width of the pointer, the state character and a space. */
+const marginWidth = 3;
+/** Minimum width of the name column. The column grows for longer names, such as those of clients that users start. */
+const nameWidthMin = 5;
+
+const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () => looks.dim };
+
+const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
+
+/**
+ * A node without a row of its own gets a small cell. A cell has three parts: the name, the state (or the most serious
+ * fault), and the most important number. Wide cells have room for a state such as "retries in 6 s".
+ */
+const cellColumns = columnsByScreen(
+  [0, 36],
+  [
+    [[5, 5], nameColumn],
+    [[9, 17], stateColumn(cellStateText)],
+    [['1+', '1+'], textColumn('progress', (node, run) => protocolScreenOf(run).cellText(node, run), cellTextLook)],
+  ],
+);
+
+function cellStateText(node: NodeView, facts: RunFacts): string {
+  const fault = node.processState === 'up' ? worstFaultText(node, facts) : undefined;
+  return fault ?? protocolScreenOf(facts).stateText(node, facts);
+}
+
+function cellTextLook({ decidedProposal }: NodeView): Look {
+  return decidedProposal === null ? looks.dim : looks.good;
+}
+
+type RowProps = {
+  readonly node: NodeView;
+  readonly facts: RunFacts;
+  readonly columns: readonly Column[];
+  readonly nameWidth: number;
+  readonly width: number;
+  /** The pointer that marks the selected node. The pointer is always shown, whichever pane has the focus. */
+  readonly pointer: string;
+  /** Whether the row is inverted. The row of the selected node is inverted while the table has the focus. */
+  readonly isInverse: boolean;
+};
+
+function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }: RowProps) {
+  const character = stateCharacter(node);
+  return (
+    <Box width={width}>
+      {isInverse && <Backdrop columns={width} {...looks.inverse} />}
+      <Box width={marginWidth} flexShrink={0}>
+        <Text {...(isInverse ? looks.inverse : looks.bold)}>{pointer}</Text>
+        <Text {...(isInverse ? looks.inverse : stateCharacterLook(character))}>{character}</Text>
+      </Box>
+      {columns.map((column) => (
+        <Cell
+          key={column.title}
+          column={column}
+          nameWidth={nameWidth}
+          text={column.text(node, facts, column.width)}
+          {...(isInverse ? looks.inverse : column.look(node))}
+        />
+      ))}
+    </Box>
+  );
+}
+
+type CellProps = Look & { readonly column: Column; readonly nameWidth: number; readonly text: string };
+
+/**
+ * A cell of the table. Most cells are unchanged from one frame to the next, so `memo` saves Ink a quarter of the work.
+ */
+const Cell = memo(function Cell({ column, nameWidth, text, ...look }: CellProps) {
+  const width = column.title === nameColumn.title ? nameWidth : column.width;
+  const size = column.grows ? { flexBasis: width, flexGrow: 1 } : { width, flexShrink: 0 };
+  const place = column.alignRight ? { justifyContent: 'flex-end' as const } : { paddingRight: 1 };
+  return (
+    <Box {...size} {...place}>
+      {text !== '' && (
+        <Text wrap="truncate" {...look}>
+          {printable(text)}
+        </Text>
+      )}
+    </Box>
+  );
+});
+
+/** The look of a state character, as defined in `stateCharacter`. */
+function stateCharacterLook(character: string): Look {
+  if (character === 'x') return looks.bad;
+  return character === 'z' || character === '?' ? looks.warn : looks.bold;
+}
+
+// Scrolling of the node table: the visible nodes, and the line of each.
+
+type TableLines = {
+  /** The visible lines. They include the line of the selected node. An empty line holds the titles of the cells. */
+  readonly visibleLines: readonly (readonly NodeView[])[];
+  readonly linesAbove: number;
+  readonly lineCount: number;
+};
+
+function tableLines(state: State, facts: RunFacts, { nodeTable }: Layout): TableLines {
+  const nodes = tableOrder(facts.cluster.nodes.values());
+  const lines = nodes.filter((node) => hasOwnLine(node, nodeTable)).map((node) => [node]);
+  const cells = nodes.filter((node) => !hasOwnLine(node, nodeTable));
+  if (nodeTable.shape === 'cells' && lines.length + Math.ceil(cells.length / nodeTable.cellsPerRow) < nodeTable.rows)
+    lines.push([]);
+  for (let index = 0; index < cells.length; index += nodeTable.cellsPerRow)
+    lines.push(cells.slice(index, index + nodeTable.cellsPerRow));
+  const selected = lines.findIndex((line) => line.some(({ node }) => node === state.selected));
+  const linesAbove = Math.max(0, Math.min(selected - Math.floor(nodeTable.rows / 2), lines.length - nodeTable.rows));
+  return { visibleLines: lines.slice(linesAbove, linesAbove + nodeTable.rows), linesAbove, lineCount: lines.length };
+}
+
+const hasOwnLine = (node: NodeView, { shape }: Layout['nodeTable']): boolean =>
+  shape === 'rows' || (shape === 'cells' && prefersWholeRow(node));
+
+/** Returns the node at a position of the table. Row 0 is the row below the titles. */
+export function nodeAt(state: State, facts: RunFacts, layout: Layout, row: number, column: number): NodeView | null {
+  const line = tableLines(state, facts, layout).visibleLines[row] ?? [];
+  return line[line.length > 1 ? Math.floor(column / cellWidthOf(layout)) : 0] ?? null;
+}

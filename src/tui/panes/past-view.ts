@@ -1,0 +1,190 @@
+/** The state that the screen shows: the present state, or the state after a past event. */
+import { chosenProposalIn } from '../../views/cluster/outcome.js';
+import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { NodeId, Proposal } from '../../paxos/ballot.js';
+import { decisionUnitOf } from '../../paxos/configuration.js';
+import type { RowSources } from '../../views/diagram/rows.js';
+import { type EventLogLine, unloggedEventText } from '../../views/sentences/event-log.js';
+import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
+import type { ClusterView } from '../../views/trace/node-view.js';
+import type { SlotsView } from '../../views/trace/slots.js';
+import type { TrafficView } from '../../views/trace/traffic.js';
+import { explainLastRecord } from '../../views/explain/explain.js';
+import type { SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
+import type { RecordFeed } from '../../timeline/feed.js';
+import { type LivePanes, createLivePanes } from './live-panes.js';
+import type { State } from '../state/state.js';
+import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
+import type { PastMoment } from '../../timeline/timeline.js';
+
+type ShownState = {
+  readonly cluster: ClusterView;
+  readonly verdict: Verdict;
+  readonly viewedEvent: ViewedEvent | null;
+  readonly decisionReasons: DecisionReasons | null;
+  readonly slots: SlotsView;
+  readonly traffic: TrafficView;
+  readonly chosenProposal: Proposal | null;
+};
+
+export class PastView {
+  readonly #feed: RecordFeed;
+  /** The live panes. While a past event is shown, they keep their scroll positions. */
+  readonly #live: LivePanes;
+  panes: LivePanes;
+  /**
+   * The state at the past event being viewed; null while the screen shows the present. If `requestedEvent` is outside
+   * the timeline's range, this is the state at the nearest event in that range.
+   */
+  #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
+  #row: SelectedRow | null = null;
+  #line: ExpandedLine | null = null;
+  #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
+
+  /** `told` is the source of the diagram's sentences. By default this is the event log. */
+  constructor(feed: RecordFeed, told: RowSources['log'] = feed.eventLog) {
+    this.#feed = feed;
+    this.#live = createLivePanes(feed.eventLog, feed.messages, feed.turns, told);
+    this.panes = this.#live;
+  }
+
+  /** Returns the data for the screen. `isStill` is true if a simulation is stopped at its newest event. */
+  shownState(state: State, isStill: boolean): ShownState {
+    const { cluster, judge, timeline, slots, traffic } = this.#feed;
+    const decisionReasons = this.#whyFor(state);
+    if (state.atEvent === null) {
+      this.#moment = null;
+      this.panes = this.#live;
+      const newest = isStill && timeline.total > 0 ? timeline.newestMoment() : null;
+      this.#live.highlightedEvent = newest;
+      const { messages, turns } = this.#feed;
+      const viewedEvent = newest === null ? null : describeMoment({ ...newest, messages, turns }, cluster, false);
+      return {
+        cluster,
+        verdict: judge.verdict(),
+        viewedEvent,
+        decisionReasons,
+        slots,
+        traffic,
+        chosenProposal: chosenProposalIn(this.#feed.turns.turningPoints, cluster),
+      };
+    }
+    // While a recording is being read, the requested event may not have arrived. Then an earlier event is shown until
+    // newer ones arrive.
+    const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
+    if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
+      this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
+      const { eventLog, messages, turns } = this.#moment;
+      // The slot view keeps its cursor while the user steps through past events.
+      this.panes = { ...createLivePanes(eventLog, messages, turns), slots: this.#live.slots };
+      this.panes.highlightedEvent = this.#moment;
+    }
+    const moment = this.#moment;
+    const viewedEvent = describeMoment(moment, moment.cluster, true);
+    return {
+      ...moment,
+      // Use the whole run's violations, so that their numbers stay the same when the user goes back to one of them.
+      ...(state.evidence !== null || state.overlay?.type === 'violation'
+        ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
+        : {}),
+      viewedEvent,
+      decisionReasons,
+      chosenProposal: chosenProposalIn(moment.turns.turningPoints, moment.cluster),
+    };
+  }
+
+  /** The row at the cursor of the diagram, with its explanation. The explanation is computed once for each row. */
+  selectedRow(): SelectedRow | null {
+    const { chosen } = this.panes.diagram.window;
+    if (chosen === null) return null;
+    if (this.#row?.row !== chosen) {
+      this.#row = { row: chosen, explanation: this.#lessonOf(chosen.event) };
+    }
+    return this.#row;
+  }
+
+  /** The line selected in a pane, if the page with its full text is open. */
+  expandedLine({ overlay }: State): ExpandedLine | null {
+    if (overlay?.type !== 'line') return null;
+    const [line, message] = [this.panes.eventLog.chosen, this.panes.messages.chosen];
+    const shown =
+      overlay.pane === 'eventLog'
+        ? line && ({ type: 'eventLog', event: line.event, line } as const)
+        : message && ({ type: 'message', event: message.event, message } as const);
+    if (shown === null) return null;
+    const isSame = this.#line?.event === shown.event;
+    const explanation = isSame && this.#line !== null ? this.#line.explanation : this.#lessonOf(shown.event);
+    this.#line = { ...shown, explanation };
+    return this.#line;
+  }
+
+  #lessonOf(event: number): readonly string[] {
+    return explainLastRecord(this.#feed.timeline.explanationRecords(event));
+  }
+
+  /** The reasons for a decision. They are computed once for each event and decree. */
+  #whyFor({ overlay, atEvent }: State): DecisionReasons | null {
+    if (overlay?.type !== 'certificate') {
+      this.#why = null;
+      return null;
+    }
+    const until = overlay.isOfWholeRun === true ? null : atEvent;
+    const key = `${until} ${overlay.decree}`;
+    const { timeline } = this.#feed;
+    if (this.#why?.key !== key) {
+      this.#why = { key, why: whyDecided(timeline, until ?? timeline.total, overlay.decree) };
+    }
+    return this.#why.why;
+  }
+}
+
+type ShownMoment = Pick<PastMoment, 'event' | 'record' | 'firstLineId' | 'eventLog' | 'messages' | 'turns'>;
+
+function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolean): ViewedEvent {
+  const { event, record, firstLineId, eventLog } = place;
+  if (record === null) {
+    return { event, atMs: 0, nodeLabel: '', text: 'nothing has happened yet', hasNoLogLine: true, isPast };
+  }
+  // The log ends with the lines of this event.
+  const lines = eventLog.lines.slice(Math.min(eventLog.lines.length, firstLineId - eventLog.dropped));
+  const label = (node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
+  const { atMs } = record;
+  const [line] = lines;
+  if (line !== undefined)
+    return { event, atMs, nodeLabel: line.label, text: momentText(place, cluster, lines), hasNoLogLine: false, isPast };
+  const subject = record.kind === 'process' ? record.subject : record.node;
+  const who = subject === null ? '' : label(subject);
+  return { event, atMs, nodeLabel: who, text: unloggedEventText(record, label), hasNoLogLine: true, isPast };
+}
+
+/**
+ * Describes the event with the same wording as the diagram. In single-decree Paxos, the text does not say that a value
+ * was chosen, since another line of the header already says so.
+ */
+function momentText(
+  { event, messages, turns }: ShownMoment,
+  { preset }: ClusterView,
+  lines: readonly EventLogLine[],
+): string {
+  const [first] = lines;
+  if (preset === null || first === undefined) return first?.text ?? '';
+  const { configuration } = preset;
+  const diagramNames = diagramNamesOf(configuration);
+  const sent = messages.messages.filter((message) => message.event === event);
+  const row = {
+    id: 0,
+    event,
+    mergedEvents: [],
+    atMs: first.atMs,
+    nodes: [],
+    lines,
+    turningPoint: null,
+    presence: new Map(),
+  };
+  const turn = turns.turningPoints.findLast((each) => each.event === event)?.change;
+  const isTurned = turn !== undefined && turn.type !== 'presence' && decisionUnitOf(configuration) === 'slot';
+  return [
+    rowSentence({ ...row, messages: sent }, diagramNames),
+    ...(isTurned ? [turningPointWords(turn, diagramNames)] : []),
+  ].join('; ');
+}

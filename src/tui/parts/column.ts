@@ -1,0 +1,159 @@
+/** Columns of the node table: their type, the columns that several protocols share, and the texts of the cells. */
+import { decreeCells } from '../../views/cluster/node-cells.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { currentWaits, waitText } from '../../views/cluster/waits.js';
+import type { RunFacts } from '../state/facts.js';
+import { type Look, looks, nodeLook } from '../terminal/look.js';
+import { linkFaultTexts, nodeTableFaultTexts } from '../state/faults-in-force.js';
+
+export type Column = {
+  readonly title: string;
+  /**
+   * Width of the column, including one space. This space is at the end, or at the beginning if the column is aligned
+   * right.
+   */
+  readonly width: number;
+  /** Whether the column takes the remaining width. */
+  readonly grows?: boolean;
+  readonly alignRight?: boolean;
+  /** Whether only clients or learners fill the column. It is hidden while these nodes have cells instead of rows. */
+  readonly isForClientsOrLearners?: boolean;
+  /** Returns the text of the cell. `width` is the width of the column. */
+  text(node: NodeView, facts: RunFacts, width: number): string;
+  look(node: NodeView): Look;
+};
+
+type ColumnContent = Omit<Column, 'width' | 'grows'>;
+
+/** A column's width at one screen width. 0 hides the column. '8+' means at least 8, plus any width left over. */
+type WidthSpec = number | `${number}+`;
+
+/**
+ * Returns a function that selects a table's columns for a screen width. `screens` lists minimum screen widths, such as
+ * [40, 72, 80]. Each column lists its width for each of these screens. For example, a screen of width 75 uses the
+ * widths listed for 72.
+ */
+export function columnsByScreen(
+  screens: readonly number[],
+  columns: readonly (readonly [widths: readonly WidthSpec[], ColumnContent])[],
+): (screenColumns: number) => readonly Column[] {
+  const sets = screens.map((_, screen) =>
+    columns
+      .map(([widths, cells]): Column => {
+        const width = widths[screen] ?? 0;
+        return { ...cells, width: Number.parseInt(`${width}`, 10), grows: typeof width === 'string' };
+      })
+      .filter(({ width }) => width > 0),
+  );
+  return (screenColumns) => sets[screens.findLastIndex((least) => screenColumns >= least)] ?? [];
+}
+
+type FormatCell = Column['text'];
+type CellLook = Column['look'];
+
+export const textColumn = (title: string, text: FormatCell, look: CellLook = () => looks.plain): ColumnContent => ({
+  title,
+  text,
+  look,
+});
+
+export const numberColumn = (title: string, text: FormatCell, look?: CellLook): ColumnContent => ({
+  ...textColumn(title, text, look),
+  alignRight: true,
+});
+
+export const nameColumn = textColumn(
+  'node',
+  ({ label }) => label,
+  ({ node }) => nodeLook(node),
+);
+export const pidColumn = textColumn(
+  'pid',
+  ({ pid }) => String(pid ?? ''),
+  () => looks.dim,
+);
+export const ballotColumn = textColumn(...decreeCells.ballot, () => looks.accent);
+export const promisedBallotColumn = textColumn(...decreeCells.promised);
+export const faultsColumn = textColumn(
+  '  faults',
+  (node, facts) =>
+    faultTexts(node, facts)
+      .map((text) => `  ${text}`)
+      .join(''),
+  () => looks.warn,
+);
+
+/**
+ * A column with one word for the state of the node. If the node is up but waiting, the column says what it is waiting
+ * for.
+ */
+export const stateColumn = (wordOf: FormatCell): ColumnContent =>
+  textColumn(
+    'state',
+    (node, facts, width) => {
+      const word = wordOf(node, facts, width);
+      const [wait] = word === 'up' ? currentWaits(node, facts) : [];
+      return wait === undefined ? word : waitText(wait, width - 1);
+    },
+    processLook,
+  );
+
+/** A column that combines the state and the most serious fault, for screens too narrow to show them separately. */
+export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
+  stateColumn((node, facts, width) => {
+    const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;
+    const word = wordOf(node, facts, width);
+    return fault === undefined ? word : `${word} ${fault}`;
+  });
+
+export const leaderLook = ({ isLeader }: NodeView): Look => (isLeader ? looks.leader : looks.plain);
+
+/** The style of the lost-message count: a warning if it is above 0, else dim. */
+export const lostMessagesLook = ({ lostMessages }: NodeView): Look => (lostMessages > 0 ? looks.warn : looks.dim);
+
+function processLook(node: NodeView): Look {
+  switch (node.processState) {
+    case 'up':
+      return node.mustAbstain || node.lossRatio > 0 || nodeTableFaultTexts(node).length > 0 ? looks.warn : looks.good;
+    case 'paused':
+      return looks.warn;
+    case 'killed':
+    case 'crashed':
+      return looks.bad;
+    case 'starting':
+    case 'later':
+    case 'stopped':
+    case 'unheard':
+      return looks.dim;
+  }
+}
+
+// Texts and characters for the state of a node, so that no state is shown by colour alone.
+
+/**
+ * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` Paxos leader,
+ * `E` winner of the token-ring election that assigns the roles.
+ */
+export function stateCharacter(node: NodeView): string {
+  if (node.processState === 'later') return '-';
+  if (!isAlive(node)) return 'x';
+  if (node.processState === 'paused') return 'z';
+  if (node.processState === 'starting') return '?';
+  if (!node.isLeader) return ' ';
+  return node.replica === null ? 'E' : 'L';
+}
+
+/** The faults of the node, the most serious one first. The list is empty without faults. */
+function faultTexts(node: NodeView, facts: RunFacts): readonly string[] {
+  const faults: string[] = [];
+  if (node.exitReason !== null) faults.push(node.exitReason);
+  if (node.mustAbstain) faults.push('wiped: abstains');
+  faults.push(...nodeTableFaultTexts(node), ...linkFaultTexts(node, facts));
+  if (node.refusedDatagrams > 0) faults.push(`${node.refusedDatagrams} refused`);
+  return faults;
+}
+
+/** The most serious fault of a running process, in one or two words. Undefined if it has no fault. */
+export function worstFaultText(node: NodeView, facts: RunFacts): string | undefined {
+  return node.mustAbstain ? 'wiped' : faultTexts(node, facts).find((text) => text !== node.exitReason);
+}

@@ -1,0 +1,191 @@
+/**
+ * Paints a list pane: a title and lines, or the reason why the list is empty. Log, messages, slots, diagram and the
+ * lists of the playground use it.
+ */
+import type { TraceRecord } from '../../schema/trace.js';
+import type { SentenceLevel } from '../../views/sentences/sentence.js';
+import { formatThousands } from '../../views/words/words.js';
+import { nodeLabelIn, type RunFacts } from '../state/facts.js';
+import type { ListSettings, State } from '../state/state.js';
+import { type Glyphs, accent, dim, warn, bold, inverse, type Paint } from '../terminal/look.js';
+import { alignLeft, shorten, truncate, widthOf } from '../terminal/width.js';
+import type { OlderItems } from '../state/whole-run.js';
+import type { ListWindow } from '../state/list-window.js';
+
+/** What every pane needs to paint itself. */
+export type PaneOptions = {
+  readonly state: State;
+  readonly facts: RunFacts;
+  readonly width: number;
+  readonly rows: number;
+  readonly glyphs: Glyphs;
+};
+
+/** Options of a pane that uses a `ListWindow`. The pane highlights the items that belong to `highlightedEvent`. */
+export type WindowPaneOptions<Item extends { readonly id: number }> = PaneOptions & {
+  readonly window: ListWindow<Item>;
+  readonly droppedCount: number;
+  readonly olderItems: OlderItems<Item> | null;
+  readonly highlightedEvent: HighlightedEvent | null;
+  readonly hiddenPanes: readonly string[];
+};
+
+/** The past event that the screen shows. */
+export type HighlightedEvent = {
+  readonly event: number;
+  readonly record: TraceRecord | null;
+  readonly firstLineId: number;
+};
+
+/** The filters of a list, and whether it follows the newest items. */
+export type ListView = {
+  /** The noun for one item, such as "line" or "message". */
+  readonly itemNoun: string;
+  readonly filter: string;
+  readonly search: string;
+  /** The label of the only node that is shown; null if all nodes are shown. */
+  readonly onlyNode: string | null;
+  readonly level: SentenceLevel;
+  /** Number of newer items below the visible ones; null while the pane follows the newest item. */
+  readonly newerCount: number | null;
+  readonly matchCount: number;
+  /** Number of older items that the list has dropped. */
+  readonly droppedCount: number;
+  /** Matching items that are too old for the list, read again from the timeline. Null without a filter. */
+  readonly olderItems: OlderItems<unknown> | null;
+};
+
+/**
+ * Returns the filters of a list. The message pane and the diagram have their own filter text and search, but share the
+ * event log's level (such as `info`) and node filter.
+ */
+export function listSettingsOf(
+  { eventLog, selected }: State,
+  { filter, search }: ListSettings,
+  facts: RunFacts,
+): Pick<ListView, 'filter' | 'search' | 'onlyNode' | 'level'> {
+  const onlyNode = eventLog.onlySelectedNode && selected !== null ? nodeLabelIn(facts, selected) : null;
+  return { filter, search, onlyNode, level: eventLog.level };
+}
+
+/** Returns exactly `rows` rows of exactly `width` columns. The first row is the title. */
+export function listPaneRows(options: {
+  readonly name: string;
+  readonly isFocused: boolean;
+  readonly parts?: readonly TitlePart[];
+  readonly countText: string;
+  /** The names of the columns, above the lines. */
+  readonly headRows?: readonly string[];
+  readonly lines: readonly string[];
+  /** The text to show if there are no lines. */
+  readonly emptyReason: string;
+  readonly width: number;
+  readonly rows: number;
+  readonly glyphs: Glyphs;
+}): readonly string[] {
+  const { name, isFocused, parts = [], countText, headRows = [], lines, emptyReason, width, rows, glyphs } = options;
+  const shown = [...headRows, ...(lines.length > 0 ? lines : [dim(alignLeft(` ${emptyReason}`, width))])];
+  const blank = ' '.repeat(width);
+  return [
+    titleRow({ name, focused: isFocused, parts, rightText: countText, width, glyphs }),
+    ...Array.from({ length: rows - 1 }, (_, row) => shown[row] ?? blank),
+  ];
+}
+
+/**
+ * Parts of the title. If the title is too wide, the last parts are dropped first, so `hint` is dropped before `notes`.
+ */
+export function listTitleParts(
+  view: ListView,
+  own: {
+    readonly hiddenPanes?: readonly string[];
+    readonly notes?: readonly TitlePart[];
+    readonly hint?: string;
+    readonly followKey?: string;
+  },
+): readonly TitlePart[] {
+  const { itemNoun, filter, search, onlyNode, level, newerCount, olderItems } = view;
+  const { hiddenPanes = [], notes = [], hint = '', followKey = 'F' } = own;
+  const progress = olderItems?.progress ?? null;
+  const parts: readonly (TitlePart | null)[] = [
+    ...hiddenPanes.map((text) => ({ text, paint: dim })),
+    newerCount === null
+      ? null
+      : { text: `paused, ${formatThousands(newerCount)} newer (${followKey} follows)`, paint: warn },
+    onlyNode === null ? null : { text: `only ${onlyNode}`, paint: accent },
+    level === 'info' ? null : { text: level === 'debug' ? 'debug too' : `from ${level} up`, paint: accent },
+    ...notes,
+    filter === '' ? null : { text: `filter: ${filter}`, paint: accent },
+    progress === null ? null : { text: `searching older ${itemNoun}s: ${Math.floor(100 * progress)} %`, paint: warn },
+    search === '' ? null : { text: `search: ${search} (n, N)`, paint: accent },
+    hint === '' ? null : { text: hint, paint: dim },
+  ];
+  return parts.filter((part) => part !== null);
+}
+
+/**
+ * Formats the number of items, with a note if older items may be missing. With a filter, the whole run is searched, so
+ * the count is complete once that search has finished.
+ */
+export function listCountText(
+  { itemNoun, matchCount, droppedCount, olderItems }: ListView,
+  { events }: Pick<RunFacts, 'events'>,
+): string {
+  const text = `${formatThousands(matchCount)} ${itemNoun}${matchCount === 1 ? '' : 's'}`;
+  if (olderItems === null) return droppedCount > 0 ? `${text}, ${formatThousands(droppedCount)} older dropped` : text;
+  if (olderItems.progress !== null) return text;
+  if (olderItems.isTruncated) return `${text}, the latest`;
+  return events.discarded > 0 ? `${text}, older events dropped` : `${text} in the whole run`;
+}
+
+/** Says which filter hides all items, and which key changes it. Returns `otherwise` if no filter is active. */
+export function emptyListReason(view: ListView, otherwise: string): string {
+  const { itemNoun, filter, onlyNode, level, droppedCount, olderItems } = view;
+  if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
+  const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
+  if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
+  if (onlyNode !== null) return `no ${items} is about ${onlyNode}; press o to show all nodes`;
+  if (level === 'warning') return `no ${items}s with warnings or errors; press e to change what is shown`;
+  if (level === 'error') return `no ${items}s with errors; press e to change what is shown`;
+  return otherwise;
+}
+
+/** The reason for an empty list of messages. Messages are only recorded at trace level `steps`. */
+export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
+  (preset?.trace ?? 'steps') === 'steps'
+    ? 'no message was sent yet'
+    : 'this run does not record messages; start it with --set trace=steps';
+
+// The title row of a pane: a line with its name, the settings that differ from the default, and counts at the right
+// end.
+
+export type TitlePart = { readonly text: string; readonly paint: Paint };
+
+/**
+ * Paints a title row. If the row is too wide, parts are shortened or dropped from the right, but never the name. The
+ * name of the focused pane is inverted and in brackets.
+ */
+export function titleRow(options: {
+  readonly name: string;
+  readonly focused: boolean;
+  readonly parts: readonly TitlePart[];
+  readonly rightText: string;
+  readonly width: number;
+  readonly glyphs: Glyphs;
+}): string {
+  const { name, focused, parts, rightText, width, glyphs } = options;
+  const { horizontalLine } = glyphs;
+  const shortName = shorten(name, width - 3) || name;
+  const title = truncate(focused ? `[${shortName}]` : ` ${shortName} `, width - 1);
+  let row = `${dim(horizontalLine)}${focused ? inverse(bold(title)) : bold(title)}`;
+  let used = 1 + widthOf(title);
+  for (const part of parts) {
+    const text = shorten(part.text, width - used - 3);
+    if (text === '') break;
+    row += `${dim(horizontalLine)} ${part.paint(text)} `;
+    used += 3 + widthOf(text);
+  }
+  const rightRoom = width - used - widthOf(rightText) - 3;
+  if (rightText === '' || rightRoom < 0) return row + dim(horizontalLine.repeat(Math.max(0, width - used)));
+  return `${row}${dim(horizontalLine.repeat(rightRoom))} ${dim(rightText)} ${dim(horizontalLine)}`;
+}

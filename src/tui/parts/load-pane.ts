@@ -1,0 +1,202 @@
+/**
+ * The load that clients of a replicated log produce. This file has the keys and commands that start and end the load,
+ * and the pane with throughput and latency.
+ */
+import { requestRejected } from '../../schema/session.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { Workload } from '../../paxos/workload.js';
+import { workloadWords } from '../../views/words/log-words.js';
+import type { NodeView } from '../../views/trace/node-view.js';
+import { type RunFacts, nodeNamed, nodesOf } from '../state/facts.js';
+import { type ParsedCommand, parsedCommands, type ScreenCommand } from '../state/state.js';
+import { formatThousands } from '../../views/words/words.js';
+import { type Glyphs, accent, dim, good, warn } from '../terminal/look.js';
+import { type TitlePart, titleRow } from './list-pane.js';
+import { alignLeft, padStyled, truncate, widthOf } from '../terminal/width.js';
+
+export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 'load off'];
+
+type LoadWorkload = Extract<Workload, { type: 'load' }>;
+
+/**
+ * The load that runs if the user gives no options. It is large enough to fill a batch, but small enough that the
+ * description of each slot stays readable.
+ */
+const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
+
+const outstandingRequestsMax = 10_000;
+const operationBytesMax = 4_096;
+
+const loadClientLabels = (facts: RunFacts): readonly string[] =>
+  nodesOf(facts)
+    .filter(({ client, processState }) => client?.workload?.type === 'load' && processState === 'up')
+    .map(({ label }) => label);
+
+export function toggleLoad(facts: RunFacts): ScreenCommand {
+  return loadClientLabels(facts).length > 0 ? stopLoadCommand : startLoadCommand(defaultLoad, null, 'every client');
+}
+
+const stopLoadCommand: ScreenCommand = {
+  type: 'request',
+  request: { type: 'load', client: null, workload: null },
+  doneText: 'Load stopped. Pending operations will still be answered.',
+};
+
+const startLoadCommand = (workload: LoadWorkload, client: NodeId | null, who: string): ScreenCommand => ({
+  type: 'request',
+  request: { type: 'load', client, workload },
+  doneText: `Load started on ${who}: ${workloadWords(workload)}.`,
+});
+
+/** Parses "load 100 64b 20% c3", with its parts in any order, or "load off". */
+export function parseLoad(words: readonly string[], facts: RunFacts): ParsedCommand {
+  if (words.length === 1 && ['off', 'stop', 'none'].includes(words[0] ?? '')) return parsedCommands(stopLoadCommand);
+  let load = defaultLoad;
+  let client: NodeView | null = null;
+  for (const word of words) {
+    const node = /^\D/.test(word) ? nodeNamed(facts, word) : null;
+    if (node !== null) {
+      if (node.client === null)
+        return requestRejected(`${node.label} is not a client: only clients can generate load.`);
+      client = node;
+      continue;
+    }
+    const change = parseLoadOption(word);
+    if (typeof change === 'string') return requestRejected(change);
+    load = { ...load, ...change };
+  }
+  return parsedCommands(startLoadCommand(load, client?.node ?? null, client?.label ?? 'every client'));
+}
+
+/** Returns the option that a word sets, or a sentence about the mistake in it. */
+function parseLoadOption(word: string): Partial<LoadWorkload> | string {
+  const [, digits, unit] = /^(\d{1,6})(b|%|)$/.exec(word) ?? [];
+  const value = Number(digits);
+  if (digits === undefined) {
+    return (
+      `"${word}" is not understood. Try "load 100 64b 20% c3". It means 100 operations at a time, 64 bytes each, ` +
+      '20% reads, sent by client c3. You may leave out any part. "load off" stops the load.'
+    );
+  }
+  if (unit === 'b') {
+    return value < 1 || value > operationBytesMax
+      ? `The size of an operation must be 1 to ${operationBytesMax} bytes, not ${value}.`
+      : { bytes: value };
+  }
+  if (unit === '%')
+    return value > 100 ? `The share of reads must be 0 to 100 %, not ${value}.` : { readsPercent: value };
+  if (value >= 1 && value <= outstandingRequestsMax) return { outstanding: value };
+  return `The number of pending operations per client must be 1 to ${outstandingRequestsMax}, not ${value}.`;
+}
+
+/** Number of rows for the pane: title, throughput and latency. */
+export const trafficRowsWanted = 3;
+
+const labelColumnWidth = 12;
+const valueColumnWidth = 30;
+
+/** Returns exactly `rows` rows. If there is only one row, it shows the throughput without a title. */
+export const trafficRows = (facts: RunFacts, width: number, rows: number, glyphs: Glyphs): readonly string[] =>
+  throughputRows(trafficTitle(facts, width, glyphs), facts, width, rows, glyphs);
+
+export function throughputRows(
+  title: string,
+  facts: RunFacts,
+  width: number,
+  rows: number,
+  glyphs: Glyphs,
+): readonly string[] {
+  if (rows === 0) return [];
+  const { traffic, elapsedMs } = facts;
+  const now = traffic.currentTraffic(elapsedMs);
+  const columns = Math.max(0, width - 1 - labelColumnWidth - valueColumnWidth - 18);
+  const seconds = traffic.lastSeconds(elapsedMs, columns);
+  const isTold =
+    traffic.invokedOperations > 0 ||
+    facts.cluster.preset?.trace === undefined ||
+    facts.cluster.preset.trace === 'steps';
+  const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
+  const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
+  // `rates` contains only complete seconds, but the current second may have the highest rate.
+  const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
+  const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
+  const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);
+  if (rows === 1) return [throughput];
+  const slow = seconds.map(({ p99Us }) => p99Us ?? 0);
+  const worst = Math.max(0, ...slow);
+  const latency =
+    now.p50Us === null
+      ? sparklineRow('latency', isTold ? 'no answer recently' : 'not recorded; use trace=steps', '', '', width)
+      : sparklineRow(
+          'latency',
+          `p50 ${latencyText(now.p50Us)}, p99 ${latencyText(now.p99Us ?? 0)}`,
+          sparkline(slow, columns, glyphs),
+          worst === 0 ? '' : `peak p99 ${latencyText(worst)}`,
+          width,
+        );
+  return [title, throughput, ...(rows > 2 ? [latency] : [])].slice(0, rows);
+}
+
+function sparklineRow(label: string, figure: string, spark: string, right: string, width: number): string {
+  const head = ` ${dim(alignLeft(label, labelColumnWidth))}${alignLeft(figure, valueColumnWidth)}`;
+  const room = width - 1 - labelColumnWidth - valueColumnWidth;
+  if (room < 1) return alignLeft(` ${label} ${figure}`, width);
+  const shown = spark === '' ? '' : `${truncate(spark, room)}  `;
+  const rightText = widthOf(shown) + widthOf(right) <= room ? right : '';
+  return padStyled(`${head}${accent(shown)}${dim(rightText)}`, width);
+}
+
+function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
+  const { traffic } = facts;
+  const who = loadClientLabels(facts);
+  const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
+  const parts: TitlePart[] = [];
+  const mayChange = facts.mayControl && facts.endReason === null;
+  // `load` is null unless a generated workload is running. So this hint also appears while clients are sending the
+  // fixed list of operations from a preset.
+  if (load === null) parts.push(...(mayChange ? [{ text: 'press b to generate load', paint: dim }] : []));
+  else {
+    const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;
+    parts.push({ text, paint: good });
+  }
+  if (load !== null && facts.clockState === null && facts.pace !== 'full') {
+    parts.push({ text: `pace ${facts.pace}, + is faster`, paint: warn });
+  }
+  if (traffic.outstandingOperations > 0)
+    parts.push({ text: `${formatThousands(traffic.outstandingOperations)} pending`, paint: warn });
+  const rightText = `${formatThousands(traffic.answeredOperations)} answered`;
+  return titleRow({ name: 'Load', focused: false, parts, rightText, width, glyphs });
+}
+
+/**
+ * A bar chart in one row. Each character stands for a second, the newest one last, with a height in proportion to the
+ * maximum.
+ */
+function sparkline(values: readonly number[], width: number, { sparkLevels }: Glyphs): string {
+  const shown = values.slice(-width);
+  const highest = Math.max(...shown, 0);
+  if (highest === 0) return '';
+  const levels = [...sparkLevels];
+  return shown
+    .map((value) =>
+      value === 0 ? ' ' : (levels[Math.min(levels.length - 1, Math.floor((value / highest) * levels.length))] ?? ' '),
+    )
+    .join('');
+}
+
+export const rateText = (perSecond: number): string =>
+  perSecond >= 100 || perSecond === 0 ? formatThousands(Math.round(perSecond)) : perSecond.toFixed(1);
+
+/** A latency with its unit, such as "640 us", "1.2 ms" or "2.5 s". */
+function latencyText(us: number): string {
+  if (us < 1_000) return `${us} us`;
+  if (us < 1_000_000) return `${(us / 1_000).toFixed(us < 100_000 ? 1 : 0)} ms`;
+  return `${(us / 1_000_000).toFixed(1)} s`;
+}
+
+/** Throughput and latency in one text, for the header of a screen with few rows. */
+export function throughputSummary({ traffic, elapsedMs }: RunFacts): string {
+  const { operationsPerSecond, p50Us, p99Us } = traffic.currentTraffic(elapsedMs);
+  if (p50Us === null || p99Us === null) return '';
+  return `${rateText(operationsPerSecond)}/s, p50 ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`;
+}

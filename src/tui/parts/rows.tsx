@@ -1,0 +1,125 @@
+/**
+ * Small components that many screens use. Text from outside goes through `printable`, since Ink prints escape codes and
+ * line breaks unchanged.
+ */
+import { Box, Text } from 'ink';
+import { memo } from 'react';
+import { printable } from '../../views/words/printable.js';
+import { titleRow } from './list-pane.js';
+import type { Glyphs, Look } from '../terminal/look.js';
+import { shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
+
+export function Rows({ rows }: { readonly rows: readonly string[] }) {
+  return (
+    <Box flexDirection="column">
+      {rows.map((text, index) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
+        <Row key={index} text={text} />
+      ))}
+    </Box>
+  );
+}
+
+/** Text in one row. The part that does not fit is cut. */
+export function Line({ text, ...look }: Look & { readonly text: string }) {
+  return (
+    <Text wrap="truncate" {...look}>
+      {printable(text) || ' '}
+    </Text>
+  );
+}
+
+/**
+ * Text over several rows. We wrap the text ourselves, since the layout needs the number of rows before Ink draws. Ink's
+ * own wrapping would also start some rows with a space.
+ */
+export function Paragraph({ text, columns, rowsMax, ...look }: Look & ParagraphSize & { readonly text: string }) {
+  return <Text {...look}>{paragraphRows(text, { columns, rowsMax }).join('\n')}</Text>;
+}
+
+type ParagraphSize = { readonly columns: number; readonly rowsMax?: number | undefined };
+
+/** Wraps text into at most `rowsMax` rows. An ellipsis marks a cut. */
+export function paragraphRows(text: string, { columns, rowsMax = Infinity }: ParagraphSize): readonly string[] {
+  const rows = wrapText(text, columns);
+  if (rows.length <= rowsMax) return rows;
+  const whole = printable(text);
+  const kept = rows.slice(0, rowsMax - 1);
+  const end = kept.reduce((from, row) => whole.indexOf(row, from) + row.length, 0);
+  return [...kept, truncate(whole.slice(end).trimStart(), columns)];
+}
+
+type TitleProps = {
+  readonly name: string;
+  readonly rightText?: string;
+  readonly columns: number;
+  readonly glyphs: Glyphs;
+};
+
+/** The title of a page that fills the screen. The panes have the same title row. */
+export function Title({ name, rightText = '', columns, glyphs }: TitleProps) {
+  return <Row text={titleRow({ name, focused: true, parts: [], rightText, width: columns, glyphs })} />;
+}
+
+/** A row of preformatted text. React renders it again only if the text has changed. */
+export const Row = memo(function Row({ text }: { readonly text: string }) {
+  return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>;
+});
+
+export type Segment = { readonly text: string; readonly look: Look };
+
+type Props = {
+  readonly segments: readonly Segment[];
+  readonly columns: number;
+  /** A style that overrides the styles of all segments. */
+  readonly look?: Look | null;
+};
+
+/** A row of short texts, the most important one first. Segments that do not fit are left out. */
+export function SegmentRow({ segments, columns, look = null }: Props) {
+  const shown = fittingSegments(segments, columns - 1);
+  return (
+    <Box height={1} paddingLeft={1} columnGap={segmentGapWidth}>
+      {shown.map((segment, index) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: segments have no id; the position identifies a segment.
+        <Box key={index} flexShrink={index === shown.length - 1 ? 1 : 0}>
+          <Text wrap="truncate" {...(look ?? segment.look)}>
+            {segment.text}
+          </Text>
+        </Box>
+      ))}
+    </Box>
+  );
+}
+
+const segmentGapWidth = 2;
+/** Minimum width of a truncated text. Anything shorter would be meaningless. */
+const truncatedTextWidthMin = 16;
+
+/** Selects the segments that fit. The first segment is always shown. The last one may be shortened. */
+function fittingSegments(segments: readonly Segment[], columns: number): readonly Segment[] {
+  const fitting: Segment[] = [];
+  let room = columns;
+  for (const { text, look } of segments) {
+    const safeText = printable(text);
+    const width = widthOf(safeText);
+    if (width === 0) continue;
+    const shown = shorten(safeText, room, truncatedTextWidthMin);
+    if (fitting.length > 0 && shown === '') break;
+    fitting.push({ text: shown || safeText, look });
+    room -= width + segmentGapWidth;
+  }
+  return fitting;
+}
+
+/**
+ * The background for the text of a component: spaces in the given look. This is needed because Ink can invert or colour
+ * only text, not a box.
+ */
+export function Backdrop({ columns, rows = 1, ...look }: Look & { readonly columns: number; readonly rows?: number }) {
+  return (
+    <Box position="absolute">
+      <Text {...look}>{Array.from({ length: rows }, () => ' '.repeat(columns)).join('\n')}</Text>
+    </Box>
+  );
+}

@@ -1,0 +1,376 @@
+/**
+ * Paints the playground's rows: nodes (often named Amy, Ben and so on), messages in flight, timers, and the move
+ * history, which the screen calls "Story".
+ */
+import { proposerText, timerActionText } from '../../views/words/play-words.js';
+import type { PlayState, PlayNode, PlayedCommand } from '../../schema/playground.js';
+import { formatQuantity } from '../../views/words/words.js';
+import {
+  type Glyphs,
+  bold,
+  inverse,
+  dim,
+  warn,
+  unicodeGlyphs,
+  accent,
+  good,
+  type Paint,
+  plainPaint,
+} from '../terminal/look.js';
+import { firstVisibleLine } from '../state/list-window.js';
+import { listPaneRows, titleRow } from '../parts/list-pane.js';
+import { alignLeft, alignRight, truncate, padStyled, wrapText } from '../terminal/width.js';
+import type { PlayList, PlayView } from '../state/state.js';
+
+type StyledText = { readonly text: string; readonly paint: Paint };
+
+/** The heading of the node list: "Friends" if the nodes have names such as Amy, "Nodes" for labels such as a3. */
+const nodeListTitle = ({ friends }: PlayState): string =>
+  friends.every(({ name }) => /^[a-z]\d+$/.test(name)) ? 'Nodes' : 'Friends';
+
+/** Whether Enter plays the next step of the scenario. */
+export const isFollowingScenario = (playView: PlayView, { scenarioProgress }: PlayState): boolean =>
+  !playView.isFreePlay && scenarioProgress !== null && scenarioProgress.nextCommand !== null;
+
+// The lists: messages in flight, timers and nodes.
+
+export function playListRows(
+  state: PlayState,
+  playView: PlayView,
+  { pane, rows, columns }: { readonly pane: PlayList; readonly rows: number; readonly columns: number },
+  glyphs: Glyphs,
+): readonly string[] {
+  const items = playListTexts(pane, state).map((text) => ({ text: ` ${text}`, paint: plainPaint }));
+  return listPaneRows({
+    name: { messages: 'In flight', timers: 'Timers', friends: nodeListTitle(state) }[pane],
+    isFocused: playView.focus === pane,
+    countText: itemCountText(pane, state, playView, rows - 1),
+    lines: visibleItemRows(items, pane, playView, { rows: rows - 1, columns }, glyphs),
+    emptyReason: { messages: 'no message is in flight', timers: 'no timer is set', friends: 'nobody is here' }[pane],
+    width: columns,
+    rows,
+    glyphs,
+  });
+}
+
+/**
+ * Paints the items around the selected one. The selected item is marked with an arrow, and is shown in inverse video
+ * while its list has the focus.
+ */
+function visibleItemRows(
+  items: readonly StyledText[],
+  list: PlayList,
+  { selected, focus }: PlayView,
+  { rows, columns }: { readonly rows: number; readonly columns: number },
+  glyphs: Glyphs,
+): readonly string[] {
+  const start = firstVisibleItem(items.length, selected[list], rows);
+  return items.slice(start, start + rows).map(({ text, paint }, index) => {
+    const isSelected = start + index === selected[list];
+    const row = alignLeft(`${isSelected ? glyphs.pointer : ' '}${text}`, columns);
+    if (isSelected && focus === list) return inverse(row);
+    return isSelected && paint === plainPaint ? bold(row) : paint(row);
+  });
+}
+
+/** The first visible line of a list of the playground. Each item has one row. */
+export const firstVisibleItem = (count: number, selected: number, rows: number): number =>
+  firstVisibleLine(count, rows, { from: selected, to: selected });
+
+function playListTexts(pane: PlayList, state: PlayState): readonly string[] {
+  switch (pane) {
+    case 'messages': {
+      const width = Math.max(0, ...state.friends.map(({ name }) => name.length));
+      return state.messages.map(({ from, to, description, isHeld }) => {
+        return `${alignRight(from, width)} to ${alignLeft(to, width)}  ${description}${isHeld ? ', held' : ''}`;
+      });
+    }
+    case 'timers':
+      return state.timers.map(({ node, description }) => `${node}  ${timerActionText(description)}`);
+    case 'friends':
+      return state.friends.map(({ name, promisedBallot, acceptedProposal, decidedProposal }) => {
+        const known = decidedProposal === '' ? '' : `, knows ${decidedProposal}`;
+        const vote = acceptedProposal === '' ? '' : `, accepted ${acceptedProposal}`;
+        return `${name}  ${promisedBallot === '' ? 'no promise' : `promised ${promisedBallot}`}${vote}${known}`;
+      });
+  }
+}
+
+/** Returns "9 messages", or "1-3 of 9 messages" if the list shows only some of them. */
+function itemCountText(pane: PlayList, state: PlayState, { selected }: PlayView, rows: number): string {
+  const count = state[pane].length;
+  const first = firstVisibleItem(count, selected[pane], rows);
+  const shown = count > rows ? `${first + 1}-${first + rows} of ` : '';
+  return `${shown}${
+    {
+      messages: formatQuantity(count, 'message'),
+      timers: formatQuantity(count, 'timer'),
+      friends: `${count}`,
+    }[pane]
+  }`;
+}
+
+// The list of nodes. For each node, the list shows the promise, the accepted value, the known decision, and the replies
+// that the node has counted as a proposer.
+
+/** Paints exactly `rows` rows. The first one has the title and the names of the columns. */
+export function playNodeRows(
+  state: PlayState,
+  playView: PlayView,
+  { rows, columns }: { readonly rows: number; readonly columns: number },
+  glyphs: Glyphs,
+): readonly string[] {
+  const isFocused = playView.focus === 'friends';
+  const widths = columnWidthsFor(state, columns);
+  const name = nodeListTitle(state);
+  const title = titleRow({ name, focused: isFocused, parts: [], rightText: '', width: columns, glyphs });
+  const head = widths === null ? title : columnTitlesRow(widths, isFocused, name);
+  const items = state.friends.map((friend) => {
+    const text = widths === null ? shortPlayNodeText(friend) : playNodeCellsText(friend, state, widths, glyphs);
+    return {
+      text: `${playNodeStateSymbol(friend)} ${text}`,
+      paint: friend.processState === 'up' ? plainPaint : warn,
+    };
+  });
+  return [head, ...visibleItemRows(items, 'friends', playView, { rows: rows - 1, columns }, glyphs)];
+}
+
+const selectedPlayNodeIn = (state: PlayState, playView: PlayView): PlayNode | undefined =>
+  state.friends[playView.selected.friends];
+
+const hasOpenBallot = ({ ballotProgress }: PlayNode): boolean =>
+  ballotProgress?.phase === 'preparing' || ballotProgress?.phase === 'accepting';
+
+/**
+ * Describes the replies that the selected node has counted. If the selected node is idle, another node with an open
+ * ballot may be described instead.
+ */
+export function playNodeDetailRow(state: PlayState, playView: PlayView, columns: number): string {
+  const selected = selectedPlayNodeIn(state, playView);
+  const isIdle = selected?.processState === 'up' && !hasOpenBallot(selected) && playView.focus !== 'friends';
+  const friend = (isIdle ? state.friends.findLast(hasOpenBallot) : null) ?? selected;
+  if (friend === undefined) return '';
+  return dim(truncate(` ${friend.name}: ${playNodeDetailText(friend)}`, columns));
+}
+
+function playNodeDetailText(friend: PlayNode): string {
+  const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
+  if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
+  if (mustAbstain) return 'has lost the disk, and so may no longer vote or propose';
+  const may = isAcceptor
+    ? isProposer
+      ? ''
+      : 'votes but does not propose'
+    : isProposer
+      ? 'proposes but does not vote'
+      : '';
+  if (ballotProgress === null)
+    return (
+      [requestedValue === null ? '' : `wants ${requestedValue}`, may].filter((part) => part !== '').join('; ') ||
+      'is not proposing a value'
+    );
+  const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
+  // The row above shows the ballot and the number of replies. This row says which value the node may propose, and who
+  // replied.
+  const isBound = value !== '' && requestedValue !== null && requestedValue !== value;
+  return [
+    ...(phase === 'backing off' ? ['given up'] : []),
+    ...(isBound
+      ? [`must propose ${value}, not ${requestedValue}`]
+      : value === '' && requestedValue !== null
+        ? [`wants ${requestedValue}`]
+        : []),
+    value === '' ? repliesText('promise', promisedBy) : repliesText('vote', acceptedBy),
+    ...(value === '' && proposalsInPromises.length > 0 ? [`reported ${proposalsInPromises.join(', ')}`] : []),
+  ].join('; ');
+}
+
+const repliesText = (reply: 'promise' | 'vote', senders: readonly string[]): string =>
+  senders.length === 0 ? `no ${reply} has arrived yet` : `has ${reply}s from ${senders.join(', ')}`;
+
+type ColumnWidths = {
+  readonly nameWidth: number;
+  readonly promisedWidth: number;
+  readonly acceptedWidth: number;
+  readonly decidedWidth: number;
+};
+
+function columnWidthsFor({ friends }: PlayState, columns: number): ColumnWidths | null {
+  if (columns < 60) return null;
+  const widest = (texts: readonly string[], least: number, most: number): number =>
+    Math.min(most, Math.max(least, ...texts.map((text) => text.length)));
+  const spare = columns >= 110 ? 12 : 0;
+  return {
+    nameWidth: widest(
+      friends.map(({ name }) => name),
+      7,
+      12,
+    ),
+    promisedWidth: widest(
+      friends.map(({ promisedBallot }) => promisedBallot),
+      8,
+      10,
+    ),
+    acceptedWidth: widest(
+      friends.map(({ acceptedProposal }) => acceptedProposal),
+      10,
+      20 + spare,
+    ),
+    decidedWidth: widest(
+      friends.map(({ decidedProposal }) => decidedProposal),
+      6,
+      12 + spare,
+    ),
+  };
+}
+
+function columnTitlesRow(
+  { nameWidth, promisedWidth, acceptedWidth, decidedWidth }: ColumnWidths,
+  isFocused: boolean,
+  name: string,
+): string {
+  const title = isFocused ? `[${name}]` : ` ${name} `;
+  const rest = [
+    alignLeft('', Math.max(0, nameWidth + 1 - name.length)),
+    alignLeft('promised', promisedWidth),
+    alignLeft('accepted', acceptedWidth),
+    alignLeft('knows', decidedWidth),
+    'as a proposer',
+  ].join('  ');
+  return `${isFocused ? inverse(bold(title)) : bold(title)}${dim(rest)}`;
+}
+
+function playNodeCellsText(friend: PlayNode, state: PlayState, widths: ColumnWidths, glyphs: Glyphs): string {
+  const { name, promisedBallot, acceptedProposal, decidedProposal, isAcceptor } = friend;
+  const none = glyphs.noValue;
+  return [
+    alignLeft(name, widths.nameWidth),
+    alignLeft(promisedBallot === '' ? (isAcceptor ? none : '') : promisedBallot, widths.promisedWidth),
+    alignLeft(acceptedProposal === '' ? (isAcceptor ? none : '') : acceptedProposal, widths.acceptedWidth),
+    alignLeft(decidedProposal === '' ? none : decidedProposal, widths.decidedWidth),
+    proposerText(friend, state.quorumSize),
+  ].join('  ');
+}
+
+function shortPlayNodeText({ name, promisedBallot, acceptedProposal, decidedProposal }: PlayNode): string {
+  const parts = [
+    ...(decidedProposal === '' ? [] : [`knows ${decidedProposal}`]),
+    ...(promisedBallot === '' ? [] : [`promised ${promisedBallot}`]),
+    ...(acceptedProposal === '' ? [] : [`accepted ${acceptedProposal}`]),
+  ];
+  return `${name}  ${parts.length === 0 ? 'has promised nothing' : parts.join(', ')}`;
+}
+
+const playNodeStateSymbol = ({ processState, mustAbstain }: PlayNode): string =>
+  processState === 'gone' ? 'x' : processState === 'paused' ? 'z' : mustAbstain ? '!' : ' ';
+
+// The history: each of the user's moves with an explanation, and the scenario's comment on the next step.
+
+export function playHistoryRows(
+  state: PlayState,
+  playView: PlayView,
+  { rows, columns }: { readonly rows: number; readonly columns: number },
+  glyphs: Glyphs,
+): readonly string[] {
+  const lines = playStyledTexts(state, playView, columns - 2, glyphs);
+  const room = rows - 1;
+  const up = Math.min(playView.historyScrollRows, Math.max(0, lines.length - room));
+  const end = lines.length - up;
+  const shown = lines.slice(Math.max(0, end - room), end);
+  return listPaneRows({
+    name: 'Story',
+    isFocused: false,
+    parts: up === 0 ? [] : [{ text: `${up} more below`, paint: warn }],
+    countText: end - room > 0 ? 'PgUp for more' : '',
+    lines: shown.map((line) => padStyled(` ${line.paint(line.text)}`, columns)),
+    emptyReason: '',
+    width: columns,
+    rows,
+    glyphs,
+  });
+}
+
+/** Paints the scenario's next step below the diagram. If the step's comment is too long, only its end is shown. */
+export function scenarioStepRows(
+  state: PlayState,
+  playView: PlayView,
+  { rows, columns }: { readonly rows: number; readonly columns: number },
+  glyphs: Glyphs,
+): readonly string[] {
+  const lines = rows === 0 ? [] : scenarioStepLines(state, playView, columns - 2, glyphs).slice(-rows);
+  const text = lines.map((line) => padStyled(` ${line.paint(line.text)}`, columns));
+  return [...text, ...Array.from({ length: rows - text.length }, () => ' '.repeat(columns))];
+}
+
+/** Number of rows by which the move history can be scrolled back. */
+export function historyScrollMax(
+  state: PlayState,
+  playView: PlayView,
+  { rows, columns }: { readonly rows: number; readonly columns: number },
+): number {
+  return Math.max(0, playStyledTexts(state, playView, columns - 2, unicodeGlyphs).length - (rows - 1));
+}
+
+function playStyledTexts(state: PlayState, playView: PlayView, width: number, glyphs: Glyphs): readonly StyledText[] {
+  const last = state.playedCommands.length - 1;
+  const past = state.playedCommands.flatMap((page, place) =>
+    playedCommandLines(page, place, place === last, width, glyphs),
+  );
+  return [...past, ...scenarioStepLines(state, playView, width, glyphs)];
+}
+
+function playedCommandLines(
+  { sentence, comment, explanation }: PlayedCommand,
+  place: number,
+  isLast: boolean,
+  width: number,
+  glyphs: Glyphs,
+): readonly StyledText[] {
+  return [
+    ...comment.flatMap((paragraph) => wrapText(paragraph, width).map((text) => ({ text, paint: accent }))),
+    ...wrapText(`${place + 1} ${glyphs.pointer} ${sentence}`, width).map((text) => ({ text, paint: dim })),
+    ...explanation.flatMap((sentence) => sentenceLines(sentence, isLast, width)),
+  ];
+}
+
+function sentenceLines(sentence: string, isLast: boolean, width: number): readonly StyledText[] {
+  const paint = / (CHOSEN|KNOWS)\b/.test(sentence)
+    ? good
+    : / rejects .* accept | rejects ballot /.test(sentence)
+      ? warn
+      : isLast
+        ? plainPaint
+        : dim;
+  return wrapText(sentence, width - 2).map((text) => ({ text: `  ${text}`, paint }));
+}
+
+/** The next step of the scenario. Without a scenario, returns a hint. */
+export function scenarioStepLines(
+  state: PlayState,
+  playView: PlayView,
+  width: number,
+  glyphs: Glyphs = unicodeGlyphs,
+): readonly StyledText[] {
+  const { scenarioProgress, playedCommands } = state;
+  const lines = (text: string, paint: Paint): readonly StyledText[] =>
+    wrapText(text, width).map((each) => ({ text: each, paint }));
+  if (scenarioProgress === null) {
+    if (playedCommands.length > 1) return [];
+    return lines(
+      'You deliver every message yourself. Press p to make the selected friend propose a film. Tab switches lists.',
+      accent,
+    );
+  }
+  const comment = scenarioProgress.nextComment.flatMap((paragraph) => lines(paragraph, accent));
+  if (scenarioProgress.nextCommand === null)
+    return [
+      ...comment,
+      ...lines('The scenario ends here. To play on, press Enter to deliver the selected message.', bold),
+    ];
+  if (!isFollowingScenario(playView, state))
+    return lines(
+      `You are playing freely. Press Space for the scenario's next step: ${scenarioProgress.nextSentence}`,
+      dim,
+    );
+  return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];
+}

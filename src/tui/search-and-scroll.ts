@@ -1,0 +1,265 @@
+/** Scrolls and searches in the panes that are painted outside React. */
+import { showDetails } from './keys/list-keys.js';
+import { goToEvent } from './keys/time-keys.js';
+import { continuePlay } from './keys/play-keys.js';
+import { currentLayout } from './panes/layout.js';
+import { diagramPageRows } from './panes/diagram-pane.js';
+import { currentPlayLayout } from './screens/play-screen.js';
+import { panePageRows, updateLogAndMessages, updatePanes } from './panes/live-panes.js';
+import { eventLogMatcher, lineHasWords } from './panes/event-log-pane.js';
+import { messageHasWords, messageMatcher } from './panes/message-pane.js';
+import { slotHasWords } from './panes/slot-pane.js';
+import type { LivePane, Scroll } from './state/state.js';
+import type { Store } from './store.js';
+import { formatThousands } from '../views/words/words.js';
+import type { EventLogLine } from '../views/sentences/event-log.js';
+import type { MessageView } from '../views/trace/messages.js';
+import type { Direction } from './state/list-window.js';
+import type { Timeline } from '../timeline/timeline.js';
+import { findFirstAfter, findLastBefore, type ReadItems, type RunSearch } from './state/whole-run.js';
+
+/** Number of rows on a page of the pane. In the playground the diagram has fewer rows than in a run. */
+function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
+  const { playView } = state;
+  if (playView === null || facts.playState === null) return panePageRows(currentLayout(state, facts), pane);
+  return diagramPageRows(currentPlayLayout(state, playView, facts.playState).historyRows, true);
+}
+
+/**
+ * Scrolls a pane or searches in it. Returns false if a search fails; the caller then searches the whole run.
+ *
+ * At a past event, a search in the message pane always fails on purpose. The reason is that the pane knows only each
+ * message's state at that event: a search for "lost" would miss messages that are lost later.
+ */
+export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
+  const { panes, state, facts } = store;
+  // When the user scrolls back in the diagram, the diagram needs rows for all events, not only for the newest ones.
+  const isDiagram = pane === 'diagram';
+  updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
+  const rows = scrollPageRows(store, pane);
+  const window = isDiagram ? panes.diagram.window : panes[pane];
+  // The first click selects an item, and a second one opens it.
+  if (scroll.by === 'row' && window.chosen !== null && window.paintedItems[scroll.row] === window.chosen) {
+    store.dispatch({ type: 'key', effect: state.screen === 'play' ? continuePlay : showDetails });
+    return true;
+  }
+  if (scroll.by === 'match') {
+    if (!findMatchInPane(store, pane, scroll.direction)) return false;
+  } else if (scroll.by === 'here') window.moveCursor(0, rows);
+  else if (scroll.by === 'rows') window.scroll(scroll.rows, rows);
+  else if (scroll.by === 'row') window.moveCursorToRow(scroll.row, rows);
+  else if (scroll.by === 'id') window.moveCursorToId(scroll.id, rows);
+  else if (scroll.by === 'end' && scroll.direction === 1) window.follow();
+  // A moving cursor also scrolls the page.
+  else window.moveCursor(scroll.direction * { line: 1, page: rows, end: Number.MAX_SAFE_INTEGER }[scroll.by], rows);
+  store.dispatch({ type: 'followed', pane, follow: window.follows });
+  return true;
+}
+
+/** Moves the cursor of the pane to the next item that contains the searched text. Returns false if there is none. */
+function findMatchInPane(store: Store, pane: LivePane, direction: Direction): boolean {
+  const { panes, state, facts } = store;
+  const words = searchTextOf(store, pane).toLowerCase();
+  switch (pane) {
+    case 'diagram':
+      return panes.diagram.findNextRow(words, direction);
+    case 'messages':
+      return (
+        state.atEvent === null &&
+        panes.messages.findNext((message) => messageHasWords(message, words, facts), direction)
+      );
+    case 'slots':
+      return panes.slots.findNext(({ id }) => slotHasWords(id, words, facts), direction);
+    case 'eventLog':
+      return panes.eventLog.findNext((line) => lineHasWords(line, words), direction);
+  }
+}
+
+// Searches the whole run for lines and messages that the pane has dropped. On a match, the screen jumps to the event
+// that produced the match.
+
+/** The plan of a search: which items to read, at which event to start, and how to show a match. */
+type RunSearchPlan<Item> = {
+  readonly readItems: ReadItems<Item>;
+  readonly startEvent: number;
+  hits(item: Item): boolean;
+  show(item: Item): void;
+};
+
+/** Continues a search in the events that the pane has dropped. */
+export async function searchWholeRun(
+  store: Store,
+  timeline: Timeline | undefined,
+  pane: LivePane,
+  direction: Direction,
+): Promise<void> {
+  if (timeline === undefined || store.state.screen !== 'run' || pane === 'slots')
+    reportNotFound(store, pane, direction, '');
+  else if (pane === 'messages')
+    await runSearch(store, timeline, pane, direction, planMessageSearch(store, timeline, direction));
+  else await runSearch(store, timeline, pane, direction, planLineSearch(store, timeline, pane, direction));
+}
+
+/** Searches the run in the background. `search` is null if nothing is left to search. */
+async function runSearch<Item>(
+  store: Store,
+  timeline: Timeline,
+  pane: LivePane,
+  direction: Direction,
+  search: RunSearchPlan<Item> | null,
+): Promise<void> {
+  if (search === null) {
+    reportNotFound(store, pane, direction, '');
+    return;
+  }
+  const { readItems, startEvent, hits, show } = search;
+  const way = direction === -1 ? 'further back' : 'further on';
+  const looking = startBackgroundSearch(store, timeline, `Searching for "${searchTextOf(store, pane)}" ${way}`);
+  const found = await (direction === -1
+    ? findLastBefore(looking, readItems, startEvent, hits)
+    : findFirstAfter(looking, readItems, startEvent, timeline.total, hits));
+  if (!looking.end()) return;
+  if (found !== null) {
+    show(found);
+    return;
+  }
+  const extent =
+    direction === 1
+      ? 'covered all later events of the run'
+      : timeline.discarded === 0
+        ? 'covered all earlier events of the run'
+        : `skipped the first ${formatThousands(timeline.discarded)} events, which are no longer in memory`;
+  reportNotFound(store, pane, direction, `. The search ${pane === 'diagram' ? 'of the log ' : ''}${extent}`);
+}
+
+const searchTextOf = ({ state }: Store, pane: LivePane): string =>
+  (pane === 'messages' ? state.messages : state.eventLog).search;
+
+function reportNotFound(store: Store, pane: LivePane, direction: Direction, how: string): void {
+  const text = `"${searchTextOf(store, pane)}" was not found ${direction === -1 ? 'above' : 'below'}${how}.`;
+  store.dispatch({ type: 'say', text, tone: 'warning' });
+}
+
+function showFoundEvent(store: Store, event: number, choose: () => void): void {
+  store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
+  choose();
+  const where = `Jumped to a match at event ${formatThousands(event)}`;
+  const text = `${where}. Press n or N for more, or E for the newest event.`;
+  store.dispatch({ type: 'say', text, tone: 'info' });
+}
+
+function planLineSearch(
+  store: Store,
+  timeline: Timeline,
+  pane: LivePane,
+  direction: Direction,
+): RunSearchPlan<EventLogLine> | null {
+  const from = lineSearchStart(store, timeline, pane, direction);
+  if (from === null) return null;
+  const { state } = store;
+  const words = searchTextOf(store, pane).toLowerCase();
+  // The filter of the log does not apply to the diagram.
+  const { eventLog } = state;
+  const matches = eventLogMatcher(pane === 'diagram' ? { ...state, eventLog: { ...eventLog, filter: '' } } : state);
+  return {
+    readItems: (begin, end) => timeline.linesBetween(begin, end),
+    startEvent: from.event,
+    hits: (line) => line.id < from.beforeId && matches(line) && lineHasWords(line, words),
+    show: ({ event }) => showFoundEvent(store, event, () => scrollPane(store, pane, { by: 'match', direction: -1 })),
+  };
+}
+
+/** Returns the event at which to start searching the lines that the pane does not hold. Null if there are none. */
+function lineSearchStart(
+  { state, panes }: Store,
+  timeline: Timeline,
+  pane: LivePane,
+  direction: Direction,
+): { readonly event: number; readonly beforeId: number } | null {
+  const place = state.atEvent ?? timeline.total;
+  const beforeId = Number.POSITIVE_INFINITY;
+  if (direction === 1) return place < timeline.total ? { event: place, beforeId } : null;
+  if (pane === 'diagram') {
+    const [first] = panes.diagram.dropped > 0 ? panes.diagram.window.matchingItems() : [];
+    return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
+  }
+  const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
+  // The pane may have dropped some lines of its oldest event, so the search includes that event.
+  return first === undefined ? null : { event: first.event, beforeId: first.id };
+}
+
+/**
+ * Plans a search through the messages in the order in which they were sent. The search uses each message's final state:
+ * "lost" also finds a message that is still in flight at the event on the screen.
+ */
+function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
+  const { state, facts, panes } = store;
+  const isPast = state.atEvent !== null;
+  const [first] = panes.messagesFold.messages;
+  if (!isPast && (direction === 1 || panes.messagesFold.dropped === 0)) return null;
+  updateLogAndMessages(panes, state, facts);
+  const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
+  const place = from?.event ?? state.atEvent ?? timeline.total;
+  // If the user views a past event and has selected no message, `from` is just the last visible message. It has not
+  // been checked for a match yet, so a backward search must include it.
+  const isBeyond = (id: number): boolean => {
+    if (from === undefined) return true;
+    if (direction === 1) return id > from.id;
+    return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
+  };
+  const words = searchTextOf(store, 'messages').toLowerCase();
+  const matches = messageMatcher(state, facts);
+  return {
+    readItems: (begin, end) => timeline.messagesBetween(begin, end),
+    startEvent: direction === 1 ? place - 1 : place,
+    hits: (message) => isBeyond(message.id) && matches(message) && messageHasWords(message, words, facts),
+    show: ({ id, stateEvent }) => {
+      if (!selectFoundMessage(store, id, words))
+        showFoundEvent(store, stateEvent, () => selectFoundMessage(store, id, words));
+    },
+  };
+}
+
+/**
+ * Selects a message in its pane. Returns false if the pane has dropped the message, or if its text in the pane does not
+ * contain `words`.
+ */
+function selectFoundMessage(store: Store, id: number, words: string): boolean {
+  const { state, facts, panes } = store;
+  updateLogAndMessages(panes, state, facts);
+  const isIt = (message: MessageView): boolean => message.id === id && messageHasWords(message, words, facts);
+  const isFound = panes.messages.findNext(isIt, -1) || panes.messages.findNext(isIt, 1);
+  if (isFound) store.dispatch({ type: 'followed', pane: 'messages', follow: false });
+  return isFound;
+}
+
+// Background work on a long run: a search or an export. The footer shows the progress until the work is done or the
+// user presses Esc.
+
+const progressIntervalMs = 200;
+
+/**
+ * Shows the progress of a search in the footer. `end` hides the progress again, and returns false if the user had
+ * cancelled the search.
+ */
+export function startBackgroundSearch(store: Store, timeline: Timeline, text: string): RunSearch & { end(): boolean } {
+  const id = (store.state.backgroundSearch?.id ?? 0) + 1;
+  const begunAtMs = performance.now();
+  let toldAtMs = begunAtMs;
+  store.dispatch({ type: 'looking', backgroundSearch: { id, text, progress: 0 } });
+  const isWanted = (): boolean => store.state.backgroundSearch?.id === id;
+  return {
+    timeline,
+    isWanted,
+    onProgress(progress) {
+      if (performance.now() < toldAtMs + progressIntervalMs) return;
+      toldAtMs = performance.now();
+      if (isWanted()) store.dispatch({ type: 'looking', backgroundSearch: { id, text, progress } });
+    },
+    end() {
+      const wasWanted = isWanted();
+      if (wasWanted) store.dispatch({ type: 'looking', backgroundSearch: null });
+      return wasWanted;
+    },
+  };
+}

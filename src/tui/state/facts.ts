@@ -1,0 +1,144 @@
+/**
+ * `RunFacts`: everything that key handlers and panels know about the displayed run. Other modules compute this data;
+ * this file only reads it.
+ */
+import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
+import type { PaceName } from '../../faults/pace.js';
+import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
+import type { PlayState } from '../../schema/playground.js';
+import type { HeldMessageCopy } from '../../views/trace/message-index.js';
+import type { DiagramRow } from '../../views/diagram/rows.js';
+import type { EventLogLine } from '../../views/sentences/event-log.js';
+import type { MessageView } from '../../views/trace/messages.js';
+import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import type { SlotsView } from '../../views/trace/slots.js';
+import type { TrafficView } from '../../views/trace/traffic.js';
+import { decreeNamedBy } from '../../timeline/evidence.js';
+import type { RecordFeed } from '../../timeline/feed.js';
+import type { Timeline } from '../../timeline/timeline.js';
+import type { DecisionReasons } from '../../timeline/why-decided.js';
+
+/** The past event that the screen shows. */
+export type ViewedEvent = {
+  readonly event: number;
+  readonly atMs: number;
+  /** The node that the event is about. */
+  readonly nodeLabel: string;
+  /** The event in a few words. */
+  readonly text: string;
+  readonly hasNoLogLine: boolean;
+  /** True if the user has gone back in time. False if a stopped simulation shows its newest event as the present. */
+  readonly isPast: boolean;
+};
+
+/** The row at the cursor of the diagram. The explanation of its event may be empty. */
+export type SelectedRow = { readonly row: DiagramRow; readonly explanation: readonly string[] };
+
+/** A line that the user has opened to read it in full, with the explanation of its event. */
+export type ExpandedLine = { readonly event: number; readonly explanation: readonly string[] } & (
+  | { readonly type: 'eventLog'; readonly line: EventLogLine }
+  | { readonly type: 'message'; readonly message: MessageView }
+);
+
+/** The result of one branch of a simulation, with the data that a comparison shows. */
+export type BranchOutcome = Pick<
+  RecordFeed,
+  'cluster' | 'judge' | 'eventLog' | 'slots' | 'traffic' | 'turns' | 'timeline'
+>;
+
+/** Two branches of a simulation. The branches are equal up to the event where they diverge. */
+export type BranchComparison = {
+  readonly event: number;
+  readonly atMs: number;
+  readonly thisBranch: BranchOutcome;
+  readonly otherBranch: BranchOutcome;
+};
+
+/** Describes the run at the event that the screen shows. */
+export type RunFacts = {
+  readonly cluster: ClusterView;
+  readonly verdict: Verdict;
+  /** The slots of a replicated log; empty for clusters that decide single decrees. */
+  readonly slots: SlotsView;
+  readonly traffic: TrafficView;
+  /** Copies of messages that are held back, the longest waiting first. */
+  readonly heldMessages: readonly HeldMessageCopy[];
+  /** The proposal that a quorum has accepted in the open decree, even if no node knows it yet. */
+  readonly chosenProposal: Proposal | null;
+  /** The kind of the run; null if no session is open. */
+  readonly kind: 'live' | 'recorded' | 'simulated' | null;
+  readonly mayControl: boolean;
+  /** Whether the processes of the run end with this dashboard. */
+  readonly ownsProcesses: boolean;
+  /** The reason why the session has ended; null while it is open. */
+  readonly endReason: string | null;
+  readonly elapsedMs: number;
+  /** Returns the share of the recording that has been read, from 0 to 1. Absent for other sessions. */
+  readonly readShare?: () => number;
+  /** Number of records that wait to be processed, since a long recording is read in portions. */
+  readonly pendingRecordCount: number;
+  /** The past events that the user can return to. */
+  readonly events: Pick<
+    Timeline,
+    | 'total'
+    | 'first'
+    | 'discarded'
+    | 'nextMilestone'
+    | 'eventAtTime'
+    | 'timeOf'
+    | 'eventOf'
+    | 'eventsOfEvidence'
+    | 'recordsUntil'
+    | 'recordsOfDecree'
+    | 'clusterStateRecords'
+  >;
+  /** The past event on the screen; null while the screen follows the newest event. */
+  readonly viewedEvent: ViewedEvent | null;
+  /** The current speed, from 'slow' to 'full'. A simulation takes it from its clock. */
+  readonly pace: PaceName;
+  /** Whether the clock of a simulation runs; null for other sessions. */
+  readonly clockState: 'running' | 'stopped' | null;
+  /** The reasons for a decision; null unless the user asked for them. */
+  readonly decisionReasons: DecisionReasons | null;
+  /** The row at the cursor of the diagram; null if none is chosen. */
+  readonly selectedRow: SelectedRow | null;
+  /** The slot at the cursor of the slot view; null while the view follows the newest slot. */
+  readonly selectedSlot: number | null;
+  /** The line that the user has opened in full; null if none is open. */
+  readonly expandedLine: ExpandedLine | null;
+  readonly branchComparison: BranchComparison | null;
+  /** The state of the playground; null on other screens. */
+  readonly playState: PlayState | null;
+};
+
+/**
+ * A run with at least this number of events is treated as long: it takes a while to save or open it, and nobody can
+ * replay it by hand.
+ */
+export const longRunEventsMin = 100_000;
+
+export const nodesOf = (facts: RunFacts): readonly NodeView[] => [...facts.cluster.nodes.values()];
+
+export const nodeOf = (facts: RunFacts, id: NodeId | null): NodeView | null =>
+  id === null ? null : (facts.cluster.nodes.get(id) ?? null);
+
+/** Number of node processes that will be stopped if the user quits this dashboard. */
+export function ownedProcessCount(facts: RunFacts): number {
+  return facts.ownsProcesses ? nodesOf(facts).filter((node) => isAlive(node) && node.pid !== null).length : 0;
+}
+
+export function nodeLabelIn(facts: RunFacts, id: NodeId): string {
+  return facts.cluster.nodes.get(id)?.label ?? `n${id}`;
+}
+
+/** The decree or slot that a violation is about; null if there is none. */
+export const decreeOfViolation = (violation: Violation, { events }: RunFacts): Decree | null =>
+  decreeNamedBy(violation) ?? events.eventsOfEvidence(violation).decree;
+
+/** Finds a node by its label ("a4") or its id ("4"). */
+export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
+  return nodesOf(facts).find((node) => node.label === name || String(node.node) === name) ?? null;
+}
+
+// Sorts nodes as the screen shows them, in two groups that are each sorted by id. Proposers, acceptors and hosted nodes
+// form the first group. Learners and clients form the second.

@@ -1,0 +1,208 @@
+/** The current faults and their texts on the screen. The faults may come from any user or program. */
+import type { PaceName } from '../../faults/pace.js';
+import type { RuleMessageType } from '../../faults/settings.js';
+import type { Message } from '../../paxos/message.js';
+import { nodeFaultNames, type NodeFault, type NodeFaultName } from '../../schema/node-faults.js';
+import { hostedMessageParts } from '../../views/words/hosted-words.js';
+import type { HeldMessageCopy } from '../../views/trace/message-index.js';
+import { type NodeView, isAlive } from '../../views/trace/node-view.js';
+import {
+  type Fault,
+  type AffectedLinks,
+  faultsFromRules,
+  type LinkFault,
+  type NetworkFaults,
+  type FaultEffect,
+  isLinkCut,
+} from '../../views/faults/fault.js';
+import { type RunFacts, nodesOf } from './facts.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { delayTexts, type NamedNodes, nodesText, ratioCommandText } from '../../views/faults/fault-grammar.js';
+import {
+  endsWithProcess,
+  inactiveFaultOf,
+  type NodeFaultExample,
+  nodeFaultText,
+  nodeTableTextOf,
+} from '../../views/faults/node-fault-kinds.js';
+import { ruleTypeName } from '../../views/words/message-words.js';
+import { formatList } from '../../views/words/words.js';
+
+export const networkFaultSettings = (facts: RunFacts): NetworkFaults =>
+  facts.cluster.faultSettings ?? { rules: [], groups: [] };
+
+export function faultsInForce(facts: RunFacts): readonly Fault[] {
+  const nodes = nodesOf(facts);
+  return [
+    ...listNetworkFaults(networkFaultSettings(facts)),
+    ...nodeFaultNames.flatMap((name) =>
+      nodes.flatMap((node): Fault[] =>
+        nodeFaultsInForce(node).includes(name) ? [{ ...currentNodeFault(name, node), node: node.node }] : [],
+      ),
+    ),
+  ];
+}
+
+/** Network faults as a list. The list is cached, since each row of the node table needs it in each frame. */
+const networkFaultsCache = new WeakMap<NetworkFaults, readonly Fault[]>();
+
+function listNetworkFaults(network: NetworkFaults): readonly Fault[] {
+  const { rules, groups } = network;
+  const faults = networkFaultsCache.get(network) ?? [
+    ...faultsFromRules(rules),
+    ...(groups.length === 0 ? [] : [{ type: 'partition', groups } as const]),
+  ];
+  networkFaultsCache.set(network, faults);
+  return faults;
+}
+
+/** Whether the fault names this node, alone or with others. */
+export function affectsNode(fault: Fault, { node }: NodeView): boolean {
+  switch (fault.type) {
+    case 'links': {
+      const { affectedLinks } = fault;
+      if (affectedLinks.type === 'around') return affectedLinks.nodes.includes(node);
+      return (affectedLinks.from?.includes(node) ?? false) || (affectedLinks.to?.includes(node) ?? false);
+    }
+    case 'partition':
+      return fault.groups.some((group) => group.includes(node));
+    default:
+      return fault.node === node;
+  }
+}
+
+export function countMessagesHeldBy(fault: LinkFault, held: readonly HeldMessageCopy[]): number {
+  const { affectedLinks, types } = fault;
+  return held.filter(
+    ({ node, key, message }) =>
+      includesLink(affectedLinks, key.from, node) &&
+      (types === null || (message !== null && types.includes(ruleMessageTypeOf(message)))),
+  ).length;
+}
+
+function includesLink(where: AffectedLinks, from: HeldMessageCopy['node'], to: HeldMessageCopy['node']): boolean {
+  if (where.type === 'around') return where.nodes.includes(from) || where.nodes.includes(to);
+  return (where.from?.includes(from) ?? true) && (where.to?.includes(to) ?? true);
+}
+
+const ruleMessageTypeOf = (message: Message): RuleMessageType =>
+  message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;
+
+/** Labels of a node, its peers and its messages. The faults panel builds its examples from them. */
+export type FaultExample = NodeFaultExample & {
+  /** A link that the node uses, such as "p0 -> a3". */
+  readonly linkText: string;
+  /** A message type and its link, such as "promise a3 -> p0". */
+  readonly replyText: string;
+  readonly partitionSides: string;
+};
+
+export const currentNodeFault = (name: NodeFaultName, { nodeFaults }: NodeView): NodeFault =>
+  nodeFaults[name] ?? inactiveFaultOf(name);
+
+/** The current faults within this node, the most serious one last. */
+const nodeFaultsInForce = (node: NodeView): readonly NodeFaultName[] =>
+  nodeFaultNames.filter((name) => node.nodeFaults[name] !== undefined && (isAlive(node) || !endsWithProcess(name)));
+
+/** Texts of the node's own faults for the node table, the most serious one first. */
+export const nodeTableFaultTexts = (node: NodeView): readonly string[] =>
+  nodeFaultsInForce(node).map(nodeTableTextOf).reverse();
+
+// Describes a fault in plain words: its effect, and the nodes or links that it affects.
+
+export function faultSentence(fault: Fault, names: NamedNodes, pace: PaceName): string {
+  switch (fault.type) {
+    case 'links':
+      return linkSentence(fault, names, pace);
+    case 'partition':
+      return `partition ${fault.groups.map((group) => nodesText(group, names)).join(' | ')}`;
+    default:
+      return `${nodesText([fault.node], names)} ${nodeFaultText(fault)}`;
+  }
+}
+
+function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): string {
+  const { effect, affectedLinks, types } = fault;
+  const place = affectedLinksText(affectedLinks, names);
+  if (isLinkCut(fault)) return `cut ${place}`;
+  const what = `${messageTypesText(types)} ${place}`;
+  switch (effect.kind) {
+    case 'loss':
+      return types === null
+        ? `loss ${percentText(effect.ratio)} ${place}`
+        : `loss ${percentText(effect.ratio)} of ${what}`;
+    case 'burst': {
+      const { enterRatio, leaveRatio, lossRatio } = effect.burst;
+      const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
+      return (
+        `${lost} are lost during bursts. A burst starts with a chance of ${percentText(enterRatio)} per message, ` +
+        `and ends with a chance of ${percentText(leaveRatio)} per message`
+      );
+    }
+    case 'delay': {
+      const [span, note] = delayTexts(effect.minMs, effect.maxMs, pace);
+      return `delay ${span} ${types === null ? place : `for ${what}`}${note}`;
+    }
+    case 'duplicate':
+      return `${percentText(effect.ratio)} of ${what} arrive twice`;
+    case 'reorder':
+      return `${percentText(effect.ratio)} of ${what} are overtaken by later ones`;
+    case 'hold':
+      return `${what} are held`;
+  }
+}
+
+/** Formats a ratio exactly, with a space as in the header and the event log: "20 %". */
+const percentText = (ratio: number): string => ratioCommandText(ratio).replace('%', ' %');
+
+const messageTypesText = (types: readonly RuleMessageType[] | null): string =>
+  types === null ? 'messages' : `${formatList(types.map(ruleTypeName))} messages`;
+
+function affectedLinksText(where: AffectedLinks, names: NamedNodes): string {
+  if (where.type === 'around') return `from and to ${nodesText(where.nodes, names)}`;
+  const { from, to } = where;
+  if (from === null && to === null) return 'on all links';
+  const end = (nodes: readonly NodeId[]): string => formatList(nodesText(nodes, names).split(' '));
+  if (to === null) return `from ${end(from ?? [])}`;
+  return from === null ? `to ${end(to)}` : `from ${end(from)} to ${end(to)}`;
+}
+
+// Short texts for the network faults of a node, since a row of the node table has room for only two or three words.
+
+const linkEffectTexts: { readonly [kind in Exclude<FaultEffect['kind'], 'loss'>]: string } = {
+  burst: 'bursts',
+  delay: 'delay',
+  duplicate: 'twice',
+  reorder: 'reorder',
+  hold: 'hold',
+};
+
+/**
+ * Texts for the network faults that name this node. Cut links and partitions come first. Faults that affect all links
+ * are shown in the header instead.
+ */
+export function linkFaultTexts(node: NodeView, facts: RunFacts): readonly string[] {
+  const faults = listNetworkFaults(networkFaultSettings(facts)).filter((fault) => affectsNode(fault, node));
+  const cuts: string[] = [];
+  const others: string[] = [];
+  for (const fault of faults) {
+    if (fault.type === 'partition') cuts.push(partitionSideText(fault.groups, node));
+    else if (fault.type === 'links' && isLinkCut(fault)) cuts.push(linkCutText(fault, node, facts));
+    else if (fault.type === 'links') others.push(linkEffectText(fault));
+  }
+  return [...cuts, ...new Set(others)];
+}
+
+const partitionSideText = (groups: readonly (readonly NodeView['node'][])[], { node }: NodeView): string =>
+  `side ${groups.findIndex((group) => group.includes(node)) + 1} of ${groups.length}`;
+
+/** Describes a cut link as seen from the node: "cut off", "cut to a3", "cut from p0". */
+function linkCutText({ affectedLinks }: LinkFault, { node }: NodeView, facts: RunFacts): string {
+  if (affectedLinks.type === 'around') return 'cut off';
+  const names = nodesOf(facts);
+  const end = (nodes: readonly NodeView['node'][] | null): string => (nodes === null ? 'all' : nodesText(nodes, names));
+  return affectedLinks.from?.includes(node) ? `cut to ${end(affectedLinks.to)}` : `cut from ${end(affectedLinks.from)}`;
+}
+
+const linkEffectText = ({ effect }: LinkFault): string =>
+  effect.kind === 'loss' ? `loss ${ratioCommandText(effect.ratio)}` : linkEffectTexts[effect.kind];

@@ -1,0 +1,528 @@
+/**
+ * The state of the dashboard as data: the screen, the focused pane, open questions. The data about the run itself are
+ * in facts.ts.
+ */
+import type { Decree, NodeId, Slot } from '../../paxos/ballot.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import type { NodeFault } from '../../schema/node-faults.js';
+import type { SessionRequest } from '../../schema/session.js';
+import type { SentenceLevel } from '../../views/sentences/sentence.js';
+import type { EvidenceEvents } from '../../timeline/timeline.js';
+import type { RunFacts } from './facts.js';
+import type { Direction } from './list-window.js';
+import type { Fault, NetworkFaults } from '../../views/faults/fault.js';
+import { type HomeTarget, createHome, type Home, type HomeEntry, withHomeFilter } from './menu.js';
+
+export type Pane = 'nodes' | 'eventLog' | 'messages';
+/** The panes that show events while the run continues. */
+export type LivePane = 'eventLog' | 'messages' | 'diagram' | 'slots';
+
+export type InputPurpose =
+  | 'propose'
+  | 'filter'
+  | 'search'
+  | 'node-loss'
+  | 'all-loss'
+  | 'command'
+  | 'fault'
+  | 'home-filter'
+  /** Asks for the name of the file in which to save the playground's moves. */
+  | 'scenario-file';
+
+/**
+ * The list of faults or of held messages. `key` identifies the chosen line. If this line disappears, the line at
+ * position `index` is chosen.
+ */
+export type ListPage = { readonly type: 'faults' | 'held'; readonly key: string; readonly index: number };
+
+export type InputLine = {
+  readonly type: 'input';
+  readonly purpose: InputPurpose;
+  readonly text: string;
+  /** Position of the cursor in characters, from 0. */
+  readonly cursor: number;
+  readonly problem: string | null;
+  /** The list that was open when the input line appeared. It is shown again when the input line closes. */
+  readonly pageBehind: ListPage | null;
+  /** The current fault that the typed fault replaces. */
+  readonly replacedFault: Fault | null;
+};
+
+/** A page that fills the screen: a title, and rows with a name and a text. */
+export type Page = {
+  readonly title: string;
+  /**
+   * The rows of the page. A row with an empty name continues the previous one. If the name is null, the text takes the
+   * whole width, so that the text can be copied in one piece.
+   */
+  readonly rows: readonly { readonly name: string | null; readonly text: string }[];
+  /** Preformatted lines that are shown instead of `rows`. */
+  readonly lines?: readonly string[];
+  /** Number of `lines` that have scrolled off the top. */
+  readonly offset?: number;
+};
+
+export type PageRow = Page['rows'][number];
+export const pageRow = (name: string | null, text: string): PageRow => ({ name, text });
+
+type PageContent = (state: State, facts: RunFacts) => Page;
+
+/** A page or question above the panes. Esc closes it. */
+type Overlay =
+  | { readonly type: 'help'; readonly query: string; readonly offset: number }
+  /** A question. Its default answer is No. If `interruptMeansYes` is set, a second Ctrl-C answers Yes. */
+  | {
+      readonly type: 'question';
+      readonly text: string;
+      readonly onYes: readonly ScreenCommand[];
+      readonly interruptMeansYes: boolean;
+    }
+  | InputLine
+  | ListPage
+  | { readonly type: 'node'; readonly offset?: number }
+  /** A page with the full text of the line selected in `pane`. */
+  | { readonly type: 'line'; readonly pane: 'eventLog' | 'messages'; readonly offset?: number }
+  | { readonly type: 'violation'; readonly index: number; readonly offset?: number }
+  /** A page with computed content, such as the page about the run. */
+  | { readonly type: 'page'; readonly content: PageContent; readonly offset: number }
+  /** The comparison of two branches of a simulation. */
+  | { readonly type: 'ways'; readonly offset: number }
+  /** The page about one slot of the replicated log. */
+  | { readonly type: 'slot'; readonly slot: Slot; readonly offset: number }
+  | {
+      readonly type: 'certificate';
+      readonly decree: Decree | null;
+      readonly offset: number;
+      /** Whether to use the whole run, even if the user is viewing a past event. True when explaining a violation. */
+      readonly isOfWholeRun?: boolean;
+    };
+
+export type ListSettings = {
+  readonly follow: boolean;
+  /** Hides lines without this text. An empty text shows all lines. */
+  readonly filter: string;
+  readonly search: string;
+  readonly wrap: boolean;
+};
+
+export type EventLogSettings = ListSettings & {
+  readonly level: SentenceLevel;
+  /** Whether to show only the lines and messages about the selected node. */
+  readonly onlySelectedNode: boolean;
+  readonly showTimes: boolean;
+};
+
+/** Settings of the slot view, which replaces the event log and shares its filter and search. */
+type SlotSettings = { readonly isShown: boolean; readonly follow: boolean };
+
+/** Settings of the space-time diagram, which replaces the event log and the messages. */
+type DiagramSettings = {
+  readonly isShown: boolean;
+  readonly follow: boolean;
+  /** Whether each node has its own column. Otherwise, the nodes of a role share a column if there are many. */
+  readonly showsAllColumns: boolean;
+};
+
+/** A sentence that replaces the footer until a key is pressed or a few seconds have passed. */
+export type Notice = {
+  readonly text: string;
+  readonly tone: 'info' | 'warning' | 'error';
+  readonly expiresAtMs: number;
+};
+
+/** A search or an export of a long run, in the background. `progress` goes from 0 to 1. */
+type BackgroundSearch = { readonly id: number; readonly text: string; readonly progress: number };
+
+/**
+ * A change by this dashboard that the user can undo. `text` describes it in the footer. `undoneText` is the notice
+ * after it is undone; the default is "Undone: " and `text`.
+ */
+export type UndoableChange = { readonly undoneText?: string } & (
+  | { readonly type: 'network'; readonly text: string; readonly before: NetworkFaults; readonly after: NetworkFaults }
+  | {
+      readonly type: 'within';
+      readonly text: string;
+      readonly node: NodeId;
+      readonly before: NodeFault;
+      readonly after: NodeFault;
+    }
+  | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId }
+);
+
+/**
+ * Network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults` lists the
+ * expected result of each request, in order. `previousFaultSettings` were in force before the first request.
+ */
+export type PendingFaults = {
+  readonly previousFaultSettings: FaultSettings | null;
+  readonly expectedFaults: readonly NetworkFaults[];
+  readonly expiresAtMs: number;
+};
+
+/** The position of the student in the tour. */
+export type Tour = {
+  /** The name of the current step. */
+  readonly step: string;
+  readonly isDone: boolean;
+  /** The value (a film title) that the student chose for the node Amy to propose. */
+  readonly film: string;
+  /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
+  readonly offTrackReason: string | null;
+  /** The student's answer, typed as `:answer ...`; empty until then. */
+  readonly answer: string;
+};
+
+/**
+ * A step-by-step walkthrough of a finished run: a lecture, a scenario, or a question with its answer. Rows at the top
+ * of the terminal explain each step.
+ */
+export type Guide = {
+  /** The title, shown before the number of the step. */
+  readonly title: string;
+  /** The steps. There is at least one. */
+  readonly steps: readonly GuideStep[];
+  readonly index: number;
+  /**
+   * Whether the guide is a lecture. The only way to end a lecture is to quit the dashboard, so that a teacher cannot
+   * leave it by accident.
+   */
+  readonly isLecture: boolean;
+  /**
+   * The event at which setup ends and the guide begins. Up to and including this event, the diagram shows only turning
+   * points, such as a new leader.
+   */
+  readonly firstEvent?: number;
+  /** The targets that the keys ] and [ open. If absent, these keys follow the order of the home screen. */
+  readonly neighbours?: { readonly [direction in Direction]: HomeTarget };
+};
+
+export type GuideStep = {
+  readonly text: string;
+  /**
+   * The past event that the screen shows for this step. If it is null, the step leaves the screen unchanged, as in the
+   * playground.
+   */
+  readonly event: number | null;
+  /** The events that prove a violation, if the step shows one. */
+  readonly evidence?: EvidenceEvents;
+  /** The run to open before this step is shown, if the step belongs to a different run than the open one. */
+  readonly target?: HomeTarget;
+};
+
+export type PlayList = 'messages' | 'timers' | 'friends';
+/** A part of the playground that can have the focus: a list, or the diagram while it is open. */
+export type PlayPane = PlayList | 'diagram';
+
+/** The view of the playground: the focused list, the selected lines, and the scroll position of the move history. */
+export type PlayView = {
+  readonly focus: PlayPane;
+  readonly selected: { readonly [list in PlayList]: number };
+  /** Number of rows by which the move history is scrolled back from its end. */
+  readonly historyScrollRows: number;
+  /**
+   * Whether the user has switched from the scenario to free play. This cannot be derived from the moves, since they
+   * might still match the scenario.
+   */
+  readonly isFreePlay: boolean;
+};
+
+export type State = {
+  readonly columns: number;
+  /** Height of the screen without the rows of the tour. */
+  readonly rows: number;
+  readonly tour: Tour | null;
+  readonly guide: Guide | null;
+  /**
+   * A guide with one step for each violation. While it is shown, it replaces the normal guide, and the diagram contains
+   * only the events that prove the current violation.
+   */
+  readonly evidence: Guide | null;
+  /** Number of rows at the top of the terminal that are reserved for the tour or the guide. */
+  readonly tourRows: number;
+  /** For each part of the tour, the step that opens when the student returns to this part. */
+  readonly reachedTourSteps: readonly string[];
+  /**
+   * The current screen. 'opening' is shown until the processes have started, and 'closing' until they have ended.
+   * 'play' is the playground.
+   */
+  readonly screen: 'home' | 'opening' | 'run' | 'play' | 'closing';
+  readonly home: Home;
+  /** The home screen item that is open or being opened. Null if the caller passed in a session. */
+  readonly openedTarget: HomeTarget | null;
+  /** The view of the playground; null on other screens. */
+  readonly playView: PlayView | null;
+  readonly focus: Pane;
+  readonly selected: NodeId | null;
+  /** The past event on the screen; null while the screen shows the present. */
+  readonly atEvent: number | null;
+  /** The speed at which past events are played, as a factor; null if they are not played. */
+  readonly playbackSpeed: number | null;
+  readonly overlay: Overlay | null;
+  readonly eventLog: EventLogSettings;
+  readonly slots: SlotSettings;
+  readonly diagram: DiagramSettings;
+  readonly messages: ListSettings;
+  /** Whether the program handles the mouse. Otherwise the terminal uses it to select text. */
+  readonly isMouseEnabled: boolean;
+  readonly notice: Notice | null;
+  readonly backgroundSearch: BackgroundSearch | null;
+  /** Accepted inputs with their purpose, the latest one last. Each text occurs only once. */
+  readonly inputHistory: readonly { readonly purpose: InputPurpose; readonly text: string }[];
+  /** Changes that can be undone, the latest one last. */
+  readonly undoableChanges: readonly UndoableChange[];
+  readonly pendingFaults: PendingFaults | null;
+  readonly nowMs: number;
+};
+
+/** A scroll or a search in a pane that is painted outside React. */
+export type Scroll =
+  | { readonly by: 'line' | 'page' | 'end'; readonly direction: Direction }
+  | { readonly by: 'match'; readonly direction: Direction }
+  /** Puts the cursor on the last line of the page, unless the pane already has a cursor. */
+  | { readonly by: 'here' }
+  /** Scrolls the page without moving a cursor, as the mouse wheel does. */
+  | { readonly by: 'rows'; readonly rows: number }
+  /** Puts the cursor on the item in that row of the pane. Row 0 is the row below the title. */
+  | { readonly by: 'row'; readonly row: number }
+  /** Puts the cursor on the item with that id. */
+  | { readonly by: 'id'; readonly id: number };
+
+/** A part of the open run that is saved to a file. */
+export type SaveRequest = {
+  readonly what: 'recording' | 'scenario' | 'preset' | 'text' | 'svg' | 'mermaid' | 'shiviz' | 'html';
+  /** The file name that the user typed; null for a default name. */
+  readonly file: string | null;
+};
+
+/** A command in the playground. */
+export type PlayCommand =
+  /** A move, written as a scenario command. If the user typed the move, errors are shown below `inputLine`. */
+  | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
+  | { readonly type: 'unplay'; readonly commandCount: number }
+  | { readonly type: 'replay' };
+
+/** A command that the reducer returns and the runner performs. */
+export type ScreenCommand =
+  | {
+      readonly type: 'request';
+      readonly request: SessionRequest;
+      readonly doneText: string;
+      /** The change that can be undone once the request is accepted. */
+      readonly undoableChange?: UndoableChange;
+      readonly expectedFaults?: NetworkFaults;
+    }
+  /** Sends requests one after the other. `doneText` is shown if all requests were accepted. */
+  | { readonly type: 'requests'; readonly requests: readonly SessionRequest[]; readonly doneText: string }
+  | { readonly type: 'open'; readonly to: HomeTarget }
+  | { readonly type: 'leave' }
+  | { readonly type: 'quit'; readonly code: number }
+  | { readonly type: 'clock'; readonly change: 'run' | 'stop' }
+  /**
+   * Advances a simulation to `eventCount` events after `fromEvent`. If `fromEvent` is null, counts from the newest
+   * event.
+   */
+  | { readonly type: 'advance'; readonly fromEvent: number | null; readonly eventCount: number }
+  /** Continues a simulation from that event. The later events are kept as another branch. */
+  | { readonly type: 'branch'; readonly fromEvent: number }
+  | { readonly type: 'change-way' }
+  | { readonly type: 'scroll'; readonly pane: LivePane; readonly scroll: Scroll }
+  | { readonly type: 'copy' }
+  | { readonly type: 'save' }
+  | { readonly type: 'keep'; readonly saveRequest: SaveRequest }
+  /** Plays past events as long as `playbackSpeed` is set. */
+  | { readonly type: 'playback' }
+  | PlayCommand
+  /** Saves the moves of the playground as a scenario. */
+  | { readonly type: 'save-scenario'; readonly name: string }
+  | { readonly type: 'answer'; readonly text: string }
+  | { readonly type: 'redraw' }
+  | { readonly type: 'mouse'; readonly isOn: boolean }
+  | { readonly type: 'suspend' };
+
+/** The effect of a key or a typed command: computes the next state, and the commands to perform. */
+export type KeyEffect = (state: State, facts: RunFacts) => Transition;
+
+export type Action =
+  | { readonly type: 'key'; readonly effect: KeyEffect }
+  /** Inserts typed or pasted text. */
+  | { readonly type: 'type-text'; readonly text: string }
+  | { readonly type: 'say'; readonly text: string; readonly tone: Notice['tone'] }
+  /** The session has accepted a request. */
+  | { readonly type: 'taken'; readonly text: string; readonly undoableChange: UndoableChange | null }
+  | { readonly type: 'refused'; readonly text: string }
+  | { readonly type: 'resize'; readonly columns: number; readonly rows: number }
+  | { readonly type: 'tick'; readonly nowMs: number }
+  | { readonly type: 'followed'; readonly pane: LivePane; readonly follow: boolean }
+  | { readonly type: 'view'; readonly atEvent: number | null }
+  | { readonly type: 'looking'; readonly backgroundSearch: BackgroundSearch | null }
+  /** A simulation has branched at a past event. */
+  | { readonly type: 'branched'; readonly text: string }
+  | { readonly type: 'select'; readonly node: NodeId }
+  | { readonly type: 'choose-entry'; readonly entry: HomeEntry }
+  | { readonly type: 'nodes-known'; readonly firstNode: NodeId }
+  /** The home screen has new entries. */
+  | { readonly type: 'offered'; readonly entries: readonly HomeEntry[] }
+  | { readonly type: 'opening'; readonly to: HomeTarget }
+  | { readonly type: 'opened' }
+  | { readonly type: 'play-opened' }
+  /** The progress of the tour has changed, after a key press or a record. */
+  | { readonly type: 'toured'; readonly tour: Tour }
+  | { readonly type: 'answered'; readonly text: string }
+  /** The run or playground that was opened has a guide. */
+  | { readonly type: 'guided'; readonly guide: Guide }
+  /** Selects an item of a list in the playground, and focuses the list. */
+  | { readonly type: 'choose-item'; readonly list: PlayPane; readonly index: number }
+  /** A typed command was performed. `isProposal` is set if it proposed a value. */
+  | { readonly type: 'played'; readonly isProposal: boolean }
+  | { readonly type: 'not-played'; readonly reason: string; readonly inputLine: InputLine | null }
+  | { readonly type: 'closing' }
+  | { readonly type: 'left' };
+
+export type Transition = { readonly state: State; readonly commands: readonly ScreenCommand[] };
+
+export const transitionTo = (state: State, ...commands: readonly ScreenCommand[]): Transition => ({ state, commands });
+
+export function initialState(options: {
+  readonly entries: readonly HomeEntry[];
+  /** The filter of the home screen. */
+  readonly filter?: string;
+  readonly columns: number;
+  readonly rows: number;
+  readonly nowMs: number;
+}): State {
+  const { entries, filter = '', ...screen } = options;
+  return {
+    ...screen,
+    tour: null,
+    guide: null,
+    evidence: null,
+    reachedTourSteps: [],
+    tourRows: 0,
+    screen: 'home',
+    home: withHomeFilter(createHome(entries), filter),
+    openedTarget: null,
+    playView: null,
+    focus: 'nodes',
+    selected: null,
+    atEvent: null,
+    playbackSpeed: null,
+    overlay: null,
+    eventLog: {
+      follow: true,
+      filter: '',
+      search: '',
+      level: 'info',
+      onlySelectedNode: false,
+      wrap: true,
+      showTimes: true,
+    },
+    slots: { isShown: false, follow: true },
+    diagram: { isShown: false, follow: true, showsAllColumns: false },
+    messages: { follow: true, filter: '', search: '', wrap: true },
+    isMouseEnabled: false,
+    notice: null,
+    backgroundSearch: null,
+    inputHistory: [],
+    undoableChanges: [],
+    pendingFaults: null,
+  };
+}
+
+// Notices: one sentence in place of the footer.
+
+const noticeDurationMs = 6_000;
+
+export const withFooterNotice = (state: State, text: string, tone: Notice['tone']): State => ({
+  ...state,
+  notice: { text, tone, expiresAtMs: state.nowMs + noticeDurationMs },
+});
+
+// The result of a typed command.
+
+export type ParsedCommand =
+  | {
+      readonly ok: true;
+      readonly commands: readonly ScreenCommand[];
+      /** New settings for the focused pane. `level`, the log level, is an exception: all panes share it. */
+      readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
+      /** The effect of the equivalent key, if a key does the same as this command. */
+      readonly effect?: KeyEffect;
+    }
+  | { readonly ok: false; readonly reason: string };
+
+export const parsedCommands = (...commands: readonly ScreenCommand[]): ParsedCommand => ({ ok: true, commands });
+
+export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, commands: [], effect });
+
+type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
+
+/** Returns the list that keys act on. The diagram counts as the event log, since the two share their settings. */
+export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
+  focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
+
+export const focusedListSettings = (state: State): ListSettings => state[focusedList(state)];
+
+export function withFocusedListSettings(
+  state: State,
+  { level = state.eventLog.level, ...ofList }: PaneSettings,
+): State {
+  return withListSettings({ ...state, eventLog: { ...state.eventLog, level } }, focusedList(state), ofList);
+}
+
+export const withListSettings = (state: State, pane: 'eventLog' | 'messages', change: Partial<ListSettings>): State =>
+  pane === 'messages'
+    ? { ...state, messages: { ...state.messages, ...change } }
+    : { ...state, eventLog: { ...state.eventLog, ...change } };
+
+export const withEventLogSettings = (state: State, change: Partial<EventLogSettings>): State => ({
+  ...state,
+  eventLog: { ...state.eventLog, ...change },
+});
+
+export function setFollow(state: State, pane: LivePane, follow: boolean): State {
+  if (pane === 'diagram') return { ...state, diagram: { ...state.diagram, follow } };
+  if (pane === 'slots') return { ...state, slots: { ...state.slots, follow } };
+  return withListSettings(state, pane, { follow });
+}
+
+export const followAllPanes = (state: State): State =>
+  (['messages', 'eventLog', 'diagram', 'slots'] as const).reduce((next, pane) => setFollow(next, pane, true), state);
+
+export const openPage = (state: State, content: PageContent): State => ({
+  ...state,
+  overlay: { type: 'page', content, offset: 0 },
+});
+
+/** Asks a question. Every key except y answers No. */
+export const askQuestion = (
+  state: State,
+  text: string,
+  onYes: readonly ScreenCommand[],
+  interruptMeansYes = false,
+): State => ({ ...state, overlay: { type: 'question', text, onYes, interruptMeansYes } });
+
+/** Returns the list page that is open, even if an input line covers it. */
+export function currentListPage({ overlay }: State): ListPage | null {
+  if (overlay?.type === 'input') return overlay.pageBehind;
+  return overlay?.type === 'faults' || overlay?.type === 'held' ? overlay : null;
+}
+
+/**
+ * Opens an input line on top of the open list. The line is prefilled with `proposed`, so the user can just press Enter.
+ * For 'home-filter', the line starts with the current filter text instead, and each edit takes effect at once.
+ */
+export function openInput(
+  state: State,
+  purpose: InputPurpose,
+  proposed = '',
+  replacedFault: Fault | null = null,
+): State {
+  const text = purpose === 'home-filter' ? state.home.filter : proposed;
+  const line = { purpose, text, cursor: [...text].length, problem: null, replacedFault };
+  return { ...state, overlay: { type: 'input', ...line, pageBehind: currentListPage(state) } };
+}
+
+export const isDiagramFocused = ({ diagram, focus, screen, playView }: State): boolean =>
+  diagram.isShown && (screen === 'play' ? playView?.focus === 'diagram' : focus !== 'nodes' && screen === 'run');
+
+export const withoutDiagram = (state: State): State => ({ ...state, diagram: { ...state.diagram, isShown: false } });

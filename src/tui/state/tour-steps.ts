@@ -1,0 +1,477 @@
+/**
+ * The steps of the tour: tasks, challenges, and steps about the replicated log. Each step has a function that says
+ * whether the step is completed.
+ */
+import { noOp } from '../../paxos/command.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { nodesOf, type RunFacts } from './facts.js';
+import type { BugName } from '../../paxos/bugs.js';
+import type { PlayState } from '../../schema/playground.js';
+
+const friendsCommand = 'cluster friends=Amy,Ben,Cal';
+const proposeSetup = [friendsCommand, 'propose Amy value=Alien'];
+const promiseSetup = [
+  ...proposeSetup,
+  'deliver Amy->Amy prepare',
+  'deliver Amy->Ben prepare',
+  'deliver all promise',
+  'drop all prepare',
+];
+const chosenValueSetup = [...promiseSetup, 'deliver Amy->Amy accept', 'deliver Amy->Ben accept', 'drop all accept'];
+const unlearnedValueSetup = [...chosenValueSetup, 'drop all accepted'];
+
+/** Commands that lead to a split vote: each of two values is accepted by one node, so no value is chosen. */
+const splitVoteSetup = [
+  ...[
+    friendsCommand,
+    'propose Amy value=Alien',
+    'deliver Amy->Amy prepare',
+    'deliver Amy->Cal prepare',
+    'deliver all promise',
+  ],
+  ...['propose Ben value=Barbie', 'deliver Ben->Ben prepare', 'deliver Ben->Cal prepare', 'deliver all promise'],
+  ...['deliver Amy->Amy accept', 'deliver Ben->Ben accept', 'drop all prepare', 'drop all accept', 'drop all accepted'],
+];
+
+/** Commands that lead to duelling proposers: Amy's accept and Cal's prepare are in flight to the same node. */
+const duelSetup = [
+  ...[
+    ...proposeSetup,
+    'deliver Amy->Amy prepare',
+    'deliver Amy->Ben prepare',
+    'deliver all promise',
+    'drop all prepare',
+  ],
+  ...['drop Amy->Amy accept', 'drop Amy->Cal accept', 'propose Cal value=Barbie'],
+];
+
+const findFriend = ({ playState }: TourScreenState, name: string) =>
+  playState?.friends.find((friend) => friend.name === name);
+
+/** The value that a node asks others to accept. The text is empty until phase 2. */
+const proposedValue = (seen: TourScreenState, name: string): string =>
+  findFriend(seen, name)?.ballotProgress?.value ?? '';
+
+const playedCommandsOf = ({ playState }: TourScreenState): readonly string[] =>
+  playState?.playedCommands.map(({ command }) => command) ?? [];
+
+const noMessagesHint = ({ playState }: TourScreenState): string | null =>
+  playState?.messages.length === 0
+    ? 'No message is in flight. Press u to undo the last move, or S to begin again.'
+    : null;
+
+/** Like `noMessagesHint`, but returns null until Cal has proposed. */
+const noMessagesHintForCal = (seen: TourScreenState): string | null =>
+  findFriend(seen, 'Cal')?.ballotProgress === null ? null : noMessagesHint(seen);
+
+const deadNodes = ({ facts }: TourScreenState, role: 'acceptor' | 'proposer'): readonly NodeView[] =>
+  facts === null ? [] : nodesOf(facts).filter((node) => node.roles.includes(role) && !isAlive(node));
+
+const deadProposerHint = (seen: TourScreenState): string | null =>
+  deadNodes(seen, 'proposer').length > 0
+    ? 'The only proposer is dead. Select it with Up or Down, and press r to restart it.'
+    : null;
+
+export const tourSteps: readonly TourStep[] = [
+  {
+    name: 'ballot',
+    setup: { type: 'play', commands: [friendsCommand] },
+    task:
+      'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
+      'Enter. Do her first messages name the film?',
+    explanation:
+      'No, they name only her ballot, 1.Amy. A ballot is a round number plus a name, so nobody else uses it. Each ' +
+      'new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
+    isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
+  },
+  {
+    name: 'promise',
+    setup: { type: 'play', commands: proposeSetup },
+    continues: true,
+    task:
+      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority, 2 of ' +
+      '3. What do they promise?',
+    explanation:
+      'They promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any two ' +
+      'majorities have a member in common, so a later majority learns what an earlier one accepted.',
+    isDone: (seen) => proposedValue(seen, 'Amy') !== '',
+    offTrackReason: noMessagesHint,
+  },
+  {
+    name: 'chosen',
+    setup: { type: 'play', commands: promiseSetup },
+    continues: true,
+    task:
+      'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. How many ' +
+      'votes does that take, and who knows that it is chosen?',
+    explanation:
+      'It takes two votes. Once a majority has accepted the film Alien in one ballot, it is chosen for good. At ' +
+      'that moment nobody knows it, since each friend knows only its own vote.',
+    isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
+    offTrackReason: noMessagesHint,
+  },
+  {
+    name: 'learn',
+    setup: { type: 'play', commands: chosenValueSetup },
+    continues: true,
+    task:
+      'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
+      'out. How many votes does a friend need, and must they be from the same ballot?',
+    explanation:
+      'To learn the result, a friend needs two votes (a majority) from the same ballot. Votes from different ' +
+      "ballots do not add up. Even Amy's own vote travels to her as a message, and she counts it only when it " +
+      'arrives.',
+    isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
+    offTrackReason: noMessagesHint,
+  },
+  {
+    name: 'adopt',
+    setup: { type: 'play', commands: unlearnedValueSetup },
+    task:
+      'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants ' +
+      'Casablanca. Press 1 to go to the friends, select Cal with Down, and press p, then Enter. Deliver messages ' +
+      'until he has two promises. Which film must he propose?',
+    explanation:
+      'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
+      'Alien. That is what phase 1 is for: what is chosen stays chosen.',
+    isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
+    offTrackReason: noMessagesHintForCal,
+  },
+  {
+    name: 'highest',
+    setup: { type: 'play', commands: splitVoteSetup },
+    task:
+      'A new game: nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Let Cal ' +
+      'propose: press 1, select him with Down, and press p, then Enter. Deliver messages until he has the promises ' +
+      'of Amy and Ben. Which film must he propose?',
+    explanation:
+      'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
+      'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
+    isDone: (seen) =>
+      proposedValue(seen, 'Cal') === 'Barbie' &&
+      findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
+    offTrackReason: (seen) =>
+      proposedValue(seen, 'Cal') === ''
+        ? noMessagesHintForCal(seen)
+        : 'Cal has a majority of promises, but they mention only one film, so he has nothing to compare. Press u to ' +
+          'go back, and deliver the promises of Amy and Ben before the one that Cal sends to himself.',
+  },
+  {
+    name: 'without-phase-1',
+    setup: {
+      type: 'play',
+      commands: [
+        `${friendsCommand} quirk=skips-prepare`,
+        ...['propose Amy value=Alien', 'deliver Amy->Amy accept', 'deliver Amy->Ben accept', 'drop all'],
+      ],
+    },
+    task:
+      'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
+      'chosen. Let Cal propose: press 1, select him with Down, and press p, then Enter. Deliver his accept ' +
+      'messages. Is Alien still the only chosen film?',
+    explanation:
+      'No. Two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
+      'asked nobody. Phase 1 exists to prevent this.',
+    isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
+    offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
+  },
+  {
+    name: 'restart',
+    setup: { type: 'play', commands: [...chosenValueSetup, 'deliver Amy->Amy accepted', 'drop all accepted'] },
+    task:
+      'The friends follow all rules again. Amy has promised and voted, and is counting the votes for her film. ' +
+      'Press X (shift-x) to crash her, and r to restart her. Watch her row: what does she forget, and what does ' +
+      'she remember?',
+    explanation:
+      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. As a ' +
+      'proposer, she was also counting the replies to her proposal. That count is lost, but she can start a new ' +
+      'ballot.',
+    isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
+    offTrackReason: (seen) =>
+      findFriend(seen, 'Amy')?.mustAbstain === true
+        ? "You also wiped Amy's disk, which is the topic of the next step. Press u to undo, and r to restart her " +
+          'with her disk.'
+        : null,
+  },
+  {
+    name: 'lost-disk',
+    setup: { type: 'play', commands: unlearnedValueSetup },
+    task:
+      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk: press 1, and select him with ' +
+      'Down. Press X to crash him, and R (shift-r) to restart him with an empty disk. May he still vote?',
+    explanation:
+      'No. Ben has forgotten his vote for Alien, and Cal never heard of it. Together they are a majority, so they ' +
+      'could choose a second film. That is why a node that has lost its disk must not vote.',
+    isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
+    offTrackReason: (seen) =>
+      playedCommandsOf(seen).at(-1) === 'restart Ben'
+        ? 'He restarted with his disk and forgot nothing. Press R to restart him with an empty disk.'
+        : null,
+  },
+  {
+    name: 'duel',
+    setup: { type: 'play', commands: duelSetup },
+    task:
+      "Amy is in phase 2, but Cal has started phase 1. Deliver Cal's prepare to Ben first, and then Amy's accept to " +
+      'Ben. Select each message with Up and Down, and press Enter. How does Ben answer Amy, and what will she do?',
+    explanation:
+      "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal " +
+      'may be rejected. Such a duel can go on for ever, so real systems wait a random time before they retry, or ' +
+      'elect a leader.',
+    isDone: ({ playState }) =>
+      playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
+    offTrackReason: (seen) =>
+      findFriend(seen, 'Ben')?.acceptedProposal === `1.Amy = ${seen.film}`
+        ? "Amy's accept message came first, and Ben voted for it. Press u to undo, and deliver Cal's prepare first."
+        : noMessagesHint(seen),
+  },
+  {
+    name: 'one-dies',
+    setup: { type: 'preset', name: 'run3', isSimulated: false },
+    task:
+      'Now the nodes are real processes. Wait until they have decided a value. Select an acceptor with Down, and ' +
+      'press X to kill it. Then press d to start a new instance of Paxos, called a decree. Can the two other ' +
+      'acceptors decide a value?',
+    explanation:
+      'Yes. Any two of three are a majority, so nobody waits for the dead acceptor. Its disk is intact: press r to ' +
+      'restart it.',
+    isDone: (seen) => {
+      const [dead, another] = deadNodes(seen, 'acceptor');
+      const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
+      return isWithoutIt && (seen.facts?.cluster.decree ?? 0) > 0 && seen.facts?.cluster.chosenProposal !== null;
+    },
+    offTrackReason: (seen) =>
+      deadNodes(seen, 'acceptor').length > 1
+        ? 'Two acceptors are dead, but this step asks you to kill only one. Select a dead acceptor with Up or ' +
+          'Down, and press r to restart it.'
+        : deadProposerHint(seen),
+  },
+  {
+    name: 'two-die',
+    setup: { type: 'preset', name: 'run3', isSimulated: false },
+    task:
+      'The cluster starts afresh. This time, kill two of the three acceptors: select each with Down, and press X. ' +
+      'Then press d to start the next decree. Can Paxos still decide a value?',
+    explanation:
+      'No. One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
+      'Press r to restart a dead acceptor, and a value will be decided.',
+    isDone: (seen) =>
+      deadNodes(seen, 'acceptor').length >= 2 &&
+      seen.facts?.cluster.chosenProposal === null &&
+      seen.facts.verdict.stuck !== null,
+    offTrackReason: (seen) =>
+      deadNodes(seen, 'acceptor').length === 1 && (seen.facts?.cluster.decree ?? 0) > 0
+        ? 'One dead acceptor does not stop Paxos, as you saw before. Kill another one, then press d.'
+        : deadProposerHint(seen),
+  },
+  {
+    name: 'no-op',
+    setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
+    task:
+      'To agree on many commands, nodes keep a log of numbered slots, with one instance of Paxos per slot. A leader ' +
+      'proposes the commands. Here it skips slot 0 and dies. Press 4 to list the slots, and g to select slot 0. ' +
+      'What will the next leader put there?',
+    explanation:
+      'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
+      'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
+      'screen.',
+    isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
+  },
+];
+
+/** The data from which the tour judges a task: the student's input, and the state of the playground or the run. */
+export type TourScreenState = {
+  readonly playState: PlayState | null;
+  readonly facts: RunFacts | null;
+  /** The slot that is selected on the screen. Null if no slot is selected, or if the slot view is closed. */
+  readonly selectedSlot: number | null;
+  /** The student's answer, typed as `:answer ...`; empty until then. */
+  readonly answer: string;
+  readonly film: string;
+};
+
+type TourSetup =
+  /**
+   * A playground in which these commands have already been played. If `possibleBugs` is given, one of these bugs is
+   * active, and the screen does not say which.
+   */
+  | { readonly type: 'play'; readonly commands: readonly string[]; readonly possibleBugs?: readonly BugName[] }
+  | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };
+
+/**
+ * The default value that the node Amy proposes in the tour, where values are film titles. If the student picks another
+ * film, it replaces this one in the tour's texts.
+ */
+export const defaultFilm = 'Alien';
+
+export type TourStep = {
+  /** The name of the step on the command line. */
+  readonly name: string;
+  readonly setup: TourSetup;
+  /** Whether this step continues with the previous step's cluster instead of starting a new one. */
+  readonly continues?: true;
+  readonly task: string;
+  /** The text after the task is done. If several answers are possible, each answer has its own text. */
+  readonly explanation: string | { readonly [answer: string]: string };
+  isDone(seen: TourScreenState): boolean;
+  /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
+  offTrackReason?(seen: TourScreenState): string | null;
+  /** Whether the task needs an answer in words. */
+  readonly needsAnswer?: true;
+  /** The lowest number of commands that completes the task, as a goal for the student. */
+  readonly fewestCommands?: number;
+};
+
+const duelRounds = 10;
+
+/** The possible answers, and the broken version of Paxos that each one names. */
+const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; readonly explanation: string } } = {
+  1: {
+    quirk: 'forgets-promise',
+    explanation:
+      'It is bug 1: promises are not written to disk. After a crash, a friend forgets a promise and accepts a ' +
+      'lower ballot. Then two films may be chosen.',
+  },
+  2: {
+    quirk: 'promise-omits-accepted',
+    explanation:
+      'It is bug 2: promises omit earlier votes. So the next proposer does not hear of a film that is already ' +
+      'chosen, and proposes its own.',
+  },
+  3: {
+    quirk: 'accepts-below-promise',
+    explanation:
+      'It is bug 3: friends break their promises. Suppose Ben promises Cal to reject lower ballots. Then Ben ' +
+      "still votes in Amy's lower ballot, and her film is chosen. Cal does not know of that vote, so his own film " +
+      'may be chosen too.',
+  },
+};
+
+const ballotRound = (ballot: string): number => Number(ballot.split('.')[0]);
+
+/** Whether the student has forced a new ballot with the `ballot` command, instead of letting a proposer retry. */
+const hasManualBallot = ({ playedCommands }: PlayState): boolean =>
+  playedCommands.some(({ command }) => command.startsWith('ballot '));
+
+export const challenges: readonly TourStep[] = [
+  {
+    name: 'break-promises',
+    setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
+    task:
+      'These friends do not write promises to disk, so a crash makes them forget. Get two films chosen. Press p to ' +
+      'propose, Tab to switch lists, X to crash a friend, r to restart it and u to undo.',
+    explanation:
+      'A promise must survive a crash. Here it did not, and two majorities voted for two films. Press ctrl-s to save ' +
+      'your moves as a scenario.',
+    isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
+    fewestCommands: 14,
+  },
+  {
+    name: 'find-the-rule',
+    setup: {
+      type: 'play',
+      commands: [friendsCommand],
+      possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
+    },
+    task:
+      'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
+      'promises. Bug 3 lets friends accept ballots that they promised to reject. Play until you know the bug. Then ' +
+      'type ":answer" and its number.',
+    explanation: Object.fromEntries(
+      Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
+    ),
+    isDone: ({ answer, playState }) => playState !== null && bugsByAnswer[answer]?.quirk === playState.hiddenBug,
+    needsAnswer: true,
+  },
+  {
+    name: 'endless-duel',
+    setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
+    task:
+      'This Paxos has no bug, but it may never decide. Let Amy and Cal pre-empt each other until both reach round ' +
+      `${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires (press Tab to go to ` +
+      'the timers, then Enter).',
+    explanation:
+      'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
+      'or a leader. Press ctrl-s to save your moves as a scenario.',
+    isDone: ({ playState }) =>
+      playState !== null &&
+      playState.chosenValues.length === 0 &&
+      !hasManualBallot(playState) &&
+      playState.friends.filter(
+        ({ ballotProgress }) => ballotProgress !== null && ballotRound(ballotProgress.ballot) >= duelRounds,
+      ).length >= 2,
+    offTrackReason: ({ playState }) => {
+      if (playState === null) return null;
+      if (playState.chosenValues.length > 0) return 'A film is chosen: the duel is over. Press u to go back.';
+      return hasManualBallot(playState)
+        ? 'You started a new ballot by hand, with the key n. In this challenge, a proposer may retry only after a ' +
+            'rejection. Press u to undo that move.'
+        : null;
+    },
+    fewestCommands: 40,
+  },
+];
+
+const replicaNodes = ({ facts }: TourScreenState): readonly NodeView[] =>
+  facts === null ? [] : nodesOf(facts).filter(({ replica }) => replica !== null);
+
+export const logTourSteps: readonly TourStep[] = [
+  {
+    name: 'new-leader',
+    setup: { type: 'preset', name: 'replicas', isSimulated: true },
+    task:
+      'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
+      'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
+    explanation:
+      'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every ' +
+      'chosen command. None is lost. To try another failure, press { until the old leader is back, and A to ' +
+      'continue from there.',
+    isDone: (seen) => {
+      const leader = replicaNodes(seen).find((node) => node.isLeader);
+      const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
+      return isOther && replicaNodes(seen).some((node) => !isAlive(node));
+    },
+    offTrackReason: (seen) => {
+      const dead = replicaNodes(seen).filter((node) => !isAlive(node));
+      if (dead.length > 1)
+        return (
+          'Two of the three replicas are dead, so no leader can be elected. Select a dead replica with Up or ' +
+          'Down, and press r to restart it.'
+        );
+      const leader = replicaNodes(seen).find((node) => node.isLeader);
+      const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
+      return isFollower
+        ? 'The leader, marked L, is still running. Restart the dead replica (r), then kill the leader.'
+        : null;
+    },
+  },
+  {
+    name: 'new-seat',
+    setup: { type: 'preset', name: 'replicas', isSimulated: true },
+    task:
+      'Select r2, kill it (X) and restart it with an empty disk (R, then y). It copies the log, but may not vote: ' +
+      'it forgot its promises. To let r2 vote again, add it as a new member: type ":members remove r2 add r2", and ' +
+      'press Enter.',
+    explanation:
+      'Now r2 votes again, but only in new slots. Its forgotten promises were for the old slots, where it no longer ' +
+      'votes. Your change is a command in the log, so all replicas agree where the new slots begin.',
+    isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
+  },
+  {
+    name: 'one-order',
+    setup: { type: 'preset', name: 'multicast-loss', isSimulated: true },
+    task:
+      'Two clients submit a hundred lines each, and 10% of the messages are lost. Press p, type a line of your own, ' +
+      'and press Enter. Do both learners print it, and at the same position?',
+    explanation:
+      'Yes. All learners print the same lines in the same order, which is called atomic broadcast. Paxos puts each ' +
+      'line in a slot, and learners print slot by slot. A learner that misses a slot asks the acceptors for it.',
+    isDone: ({ facts }) => {
+      const learned = facts?.cluster.learnedValues ?? null;
+      if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)
+        return false;
+      const learners = nodesOf(facts).filter(({ roles }) => roles.includes('learner'));
+      return learners.every(({ node }) => learned.linesLearnedBy(node) === learned.submittedCount);
+    },
+  },
+];

@@ -1,0 +1,270 @@
+/** The lines at the top of the terminal. They show the tour's current task, or a step-by-step guide to a run. */
+import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
+import type { RunFacts } from './facts.js';
+import type { Direction } from './list-window.js';
+import type { PlayState } from '../../schema/playground.js';
+import type { HomeEntry, HomeTarget } from './menu.js';
+import {
+  type Guide,
+  type GuideStep,
+  type State,
+  type Tour,
+  type Transition,
+  transitionTo,
+  withFooterNotice,
+} from './state.js';
+import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
+
+/**
+ * The sequences of steps. If `hasOneLine` is set, the home screen has one entry for the whole sequence. This entry
+ * continues where the student stopped.
+ */
+const tourTracks = [
+  { title: 'Tour', steps: tourSteps, hasOneLine: true },
+  { title: 'Log', steps: logTourSteps, hasOneLine: true },
+  { title: 'Challenge', steps: challenges, hasOneLine: false },
+] as const;
+
+const tourTrackOf = (name: string) => tourTracks.find(({ steps }) => steps.some((step) => step.name === name));
+
+/** Finds a step by its name, or by its number in the tour. Returns null if there is none. */
+export const findStep = (name: string): TourStep | null =>
+  tourTrackOf(name)?.steps.find((step) => step.name === name) ??
+  (/^\d+$/.test(name) ? (tourSteps[Number(name) - 1] ?? null) : null);
+
+export const stepNames: readonly string[] = tourTracks.flatMap(({ steps }) => steps.map(({ name }) => name));
+
+/** Returns the name of the next or previous step, moving through all `tourTracks` in turn and wrapping around. */
+export function adjacentStep(name: string, direction: Direction): string {
+  const at = stepNames.indexOf(findStep(name)?.name ?? name);
+  return stepNames[(at + direction + stepNames.length) % stepNames.length] ?? name;
+}
+
+/**
+ * Updates the student's bookmarks, one for each part of the tour (see `tourTracks`). A bookmark is the step that was
+ * opened last. Once that step is done, the bookmark moves to the next step.
+ */
+function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
+  if (now === null) return reached;
+  const track = tourTrackOf(now.step);
+  const next = now.isDone ? adjacentStep(now.step, 1) : now.step;
+  const others = reached.filter((name) => tourTrackOf(name) !== track);
+  return tourTrackOf(next) === track ? [...others, next] : others;
+}
+
+/** Updates the tour's entries on the home screen, so that they resume where the student stopped. */
+export const withTourProgress = (entries: readonly HomeEntry[], reached: readonly string[]): readonly HomeEntry[] =>
+  entries.map((entry) => {
+    const track = entry.target.type === 'step' ? tourTrackOf(entry.target.name) : undefined;
+    const name = reached.find((each) => tourTrackOf(each) === track) ?? '';
+    const at = track?.hasOneLine === true ? track.steps.findIndex((step) => step.name === name) : -1;
+    if (track === undefined || at < 1) return entry;
+    return {
+      ...entry,
+      title: `${entry.title} (at step ${at + 1} of ${track.steps.length})`,
+      target: { type: 'step', name },
+    };
+  });
+
+/**
+ * Checks whether the task is done. A completed step stays completed. If the student has made the task impossible,
+ * `offTrackReason` says how to get back on track.
+ */
+export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'film'>): Tour {
+  const step = findStep(now.step);
+  if (now.isDone || step === null) return now;
+  const all = { ...seen, answer: now.answer, film: now.film };
+  if (step.isDone(all)) return { ...now, isDone: true, offTrackReason: null };
+  const offTrackReason = step.offTrackReason?.(all) ?? null;
+  return offTrackReason === now.offTrackReason ? now : { ...now, offTrackReason };
+}
+
+/** Starts a step of the tour. If `name` is null, ends the tour, which frees its rows on the screen. */
+export function withTourStep(state: State, name: string | null, film = defaultFilm): State {
+  const step = name === null ? null : findStep(name);
+  if (step === null) {
+    const reachedTourSteps = updateReachedSteps(state.reachedTourSteps, state.tour);
+    return withScreenSize({ ...state, tour: null, reachedTourSteps }, state.columns, state.rows + state.tourRows);
+  }
+  const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
+  // The step's task tells the student which keys to press. These keys work only with the initial focus and panes, so
+  // both are reset.
+  const fresh: State = {
+    ...state,
+    tour,
+    focus: 'nodes',
+    slots: { ...state.slots, isShown: false },
+    diagram: { ...state.diagram, isShown: false },
+  };
+  return withScreenSize(fresh, state.columns, state.rows + state.tourRows);
+}
+
+/**
+ * Returns the next or previous step of the tour. The result carries `film`, the value that the student gave the node
+ * Amy in the first step. A film that another node in the tour proposes is not carried over, since the two proposals
+ * would look alike.
+ */
+export function nextStepTarget(
+  running: Extract<HomeTarget, { type: 'step' }>,
+  direction: Direction,
+  playState: PlayState | null,
+): Extract<HomeTarget, { type: 'step' }> {
+  const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
+  const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
+  const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
+  return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
+}
+
+const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
+
+/** Whether the step `name` would continue the student's current game instead of starting a new one. */
+export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
+  screen === 'play' && tour?.isDone === true && findStep(name)?.continues === true;
+
+/** Sets the size of the screen. `rows` is its whole height, including the rows of the tour or guide. */
+export function withScreenSize(state: State, columns: number, rows: number): State {
+  const guide = state.evidence ?? state.guide;
+  const guideRows = guide === null ? 0 : guideHeight(guide, columns, rows);
+  const tourRows = state.tour === null ? guideRows : tourHeight(columns, rows);
+  const left = rows - tourRows;
+  return { ...state, columns, rows: left, tourRows };
+}
+
+/** Number of rows for the text of the tour above the screen. */
+function tourHeight(columns: number, rows: number): number {
+  if (rows < 20) return 1;
+  if (columns >= 150) return 2;
+  return columns >= 100 ? 3 : 4;
+}
+
+const explanationOf = (step: TourStep | null, answer: string): string =>
+  step === null ? '' : typeof step.explanation === 'string' ? step.explanation : (step.explanation[answer] ?? '');
+
+/** The rows of the tour as text. The label names the step and says whether it is done. */
+export function formatTour(
+  { step: name, isDone, offTrackReason, answer, film }: Tour,
+  commands: number | null,
+  columns: number,
+  rows: number,
+): LabelledRows {
+  const track = tourTrackOf(name) ?? tourTracks[0];
+  const step = findStep(name);
+  const place = `${track.title} ${track.steps.findIndex((each) => each.name === name) + 1} of ${track.steps.length}`;
+  const label = isDone
+    ? ` ${place}: done, press ] for the next step `
+    : offTrackReason === null
+      ? ` ${place} `
+      : ` ${place}: try again `;
+  const prepared = step?.setup.type === 'play' ? step.setup.commands.length : 0;
+  const isCounted = isDone && step?.fewestCommands !== undefined && commands !== null;
+  const taken = (commands ?? 0) - prepared;
+  const fewer = taken > (step?.fewestCommands ?? 0) ? `; ${step?.fewestCommands} are enough` : '';
+  const count = isCounted ? ` You took ${taken} moves${fewer}.` : '';
+  const told = isDone ? explanationOf(step, answer) : (offTrackReason ?? step?.task ?? '');
+  const text = told.replaceAll(defaultFilm, film);
+  return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };
+}
+
+/** Opens the guide at its current step. The diagram opens, too, since it shows most of what the guide explains. */
+export function withGuide(before: State, guide: Guide): State {
+  const state = withScreenSize({ ...before, guide }, before.columns, before.rows + before.tourRows);
+  const event = guide.steps[guide.index]?.event ?? null;
+  if (event === null) return state;
+  return { ...state, focus: 'eventLog', diagram: { ...state.diagram, isShown: true, follow: true }, atEvent: event };
+}
+
+export function stepGuide(state: State, direction: Direction): Transition {
+  const { guide } = state;
+  if (guide === null) return transitionTo(state);
+  const index = guide.index + direction;
+  const step = guide.steps[index];
+  if (step === undefined) {
+    const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
+    return transitionTo(withFooterNotice(state, text, 'info'));
+  }
+  // If the step is in another run, set the index before that run opens, so that the next key continues from this step.
+  if (step.target !== undefined)
+    return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
+  const { eventLog, messages, diagram } = state;
+  return transitionTo({
+    ...state,
+    guide: { ...guide, index },
+    overlay: null,
+    playbackSpeed: null,
+    atEvent: step.event,
+    eventLog: { ...eventLog, follow: true },
+    messages: { ...messages, follow: true },
+    diagram: { ...diagram, follow: true },
+  });
+}
+
+/** Shows the diagram with only the events that prove a violation. `index` counts violations from 0. */
+export function showEvidence(before: State, { verdict, events }: RunFacts, index: number): State {
+  const { violations } = verdict;
+  if (violations.length === 0) return before;
+  const shown = (index + violations.length) % violations.length;
+  const steps = violations.map((violation, place): GuideStep => {
+    const text = `${violation.property}: ${violation.text}.`;
+    if (place !== shown) return { text, event: null };
+    const evidence = events.eventsOfEvidence(violation);
+    return { text, event: Math.max(...evidence.proof, events.first), evidence };
+  });
+  const evidence: Guide = { title: 'VIOLATED', steps, index: shown, isLecture: false };
+  return withScreenSize(
+    {
+      ...before,
+      evidence,
+      overlay: null,
+      playbackSpeed: null,
+      focus: 'eventLog',
+      diagram: { ...before.diagram, isShown: true, follow: true },
+      atEvent: steps[shown]?.event ?? null,
+    },
+    before.columns,
+    before.rows + before.tourRows,
+  );
+}
+
+/** The events that the diagram shows as evidence of a violation; undefined if it shows no evidence. */
+export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
+
+export function leaveEvidence(before: State): State {
+  const state: State = { ...before, evidence: null, focus: 'nodes', diagram: { ...before.diagram, isShown: false } };
+  return withScreenSize(state, before.columns, before.rows + before.tourRows);
+}
+
+const guideRowsMax = 6;
+
+/** Number of rows for the guide. There are enough rows for the longest step, so that the screen below does not move. */
+function guideHeight(guide: Guide, columns: number, rows: number): number {
+  const longest = Math.max(
+    ...guide.steps.map(({ text }, index) => wrapBesideLabel(guideLabel({ ...guide, index }), text, columns).length),
+  );
+  return Math.min(longest, rows < 20 ? 1 : guideRowsMax);
+}
+
+const guideLabel = ({ title, steps, index }: Guide): string =>
+  steps.length === 1
+    ? ` ${title} `
+    : ` ${title}${/^Step$|\?$/.test(title) ? '' : ','} ${index + 1} of ${steps.length} `;
+
+/** The rows of the guide as text. The first row begins after the label. */
+export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {
+  const label = guideLabel(guide);
+  return { label, texts: rowsBesideLabel(label, guide.steps[guide.index]?.text ?? '', columns, rows) };
+}
+
+type LabelledRows = { readonly label: string; readonly texts: readonly string[] };
+
+/** Wraps the text into exactly `rows` rows. The first row is shorter, to leave room for the label. */
+function rowsBesideLabel(label: string, text: string, columns: number, rows: number): readonly string[] {
+  const indent = widthOf(label) + 1;
+  const lines = wrapBesideLabel(label, text, columns);
+  return Array.from({ length: rows }, (_, index) => {
+    const line = lines[index] ?? '';
+    return index === 0 ? alignLeft(line.slice(indent), columns - indent) : alignLeft(` ${line}`, columns);
+  });
+}
+
+const wrapBesideLabel = (label: string, text: string, columns: number): readonly string[] =>
+  wrapText(`${' '.repeat(widthOf(label) + 1)}${text}`, columns - 1);

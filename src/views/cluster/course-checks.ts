@@ -1,0 +1,172 @@
+/**
+ * The three checks that the university course applies to an atomic broadcast: same order, only proposed values, all
+ * values learned. They judge only the learners' output, not the protocol, and also work on a run in progress.
+ */
+import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import type { ValueCount } from '../trace/learned.js';
+import { type ClusterView, isAlive, type NodeView } from '../trace/node-view.js';
+import { formatQuantity, formatList } from '../words/words.js';
+
+export type LearnerOutputCheck = {
+  readonly name: 'same order' | 'only proposed' | 'all learned';
+  /** 'open' means that the result depends on later output. */
+  readonly state: 'OK' | 'open' | 'Failed';
+  /** The numbers that explain the result. */
+  readonly text: string;
+};
+
+/**
+ * Returns the result of each check. The list is empty if the protocol is not the atomic broadcast, or if the trace
+ * level omits the learners' output.
+ */
+export function learnerOutputChecks(view: ClusterView): readonly LearnerOutputCheck[] {
+  if (view.learnedValues === null || !view.learnedValues.hasLearnedLines) return [];
+  return [
+    checkSameOrder(view, view.learnedValues),
+    checkOnlyProposed(view, view.learnedValues),
+    checkAllLearned(view, view.learnedValues),
+  ];
+}
+
+type LearnedValues = NonNullable<ClusterView['learnedValues']>;
+
+/** Returns the live learners. After the end of the run, returns all learners that printed something. */
+export function liveLearners(view: ClusterView): readonly NodeView[] {
+  const learners = [...view.nodes.values()].filter(({ roles }) => roles.includes('learner'));
+  const live = learners.filter(isAlive);
+  return live.length > 0 || view.endReason === null
+    ? live
+    : learners.filter(({ node }) => view.learnedValues?.linesLearnedBy(node));
+}
+
+function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutputCheck {
+  const name = 'same order';
+  const { orderViolation } = learned;
+  if (orderViolation !== null) {
+    const { node, lineIndex, value, expectedValue } = orderViolation;
+    const label = view.nodes.get(node)?.label ?? `n${node}`;
+    return {
+      name,
+      state: 'Failed',
+      text: `${label} printed ${quoteValue(value)} instead of ${quoteValue(expectedValue)} in line ${lineIndex + 1}`,
+    };
+  }
+  const learners = liveLearners(view);
+  if (learned.orderedLineCount === 0) return { name, state: 'OK', text: 'no value was learned yet' };
+  const shared = Math.min(...learners.map(({ node }) => learned.linesLearnedBy(node)));
+  if (learners.length < 2)
+    return { name, state: 'OK', text: `${formatQuantity(learned.orderedLineCount, 'line')} of one learner` };
+  const labels = formatList(learners.map(({ label }) => label));
+  return { name, state: 'OK', text: `${formatQuantity(shared, 'line')} identical at ${labels}` };
+}
+
+function checkOnlyProposed(
+  { endReason }: ClusterView,
+  { orderedLineCount, unproposedValues, isHistoryPartial }: LearnedValues,
+): LearnerOutputCheck {
+  const name = 'only proposed';
+  if (unproposedValues.count === 0) {
+    const text =
+      orderedLineCount === 0
+        ? 'learners may print only proposed values; no output yet'
+        : proposedShareText(orderedLineCount, orderedLineCount);
+    return { name, state: 'OK', text };
+  }
+  if (endReason === null || isHistoryPartial) {
+    return {
+      name,
+      state: 'open',
+      text:
+        `${proposedShareText(orderedLineCount - unproposedValues.count, orderedLineCount)}; ` +
+        `${unproposedValues.count} unconfirmed`,
+    };
+  }
+  return {
+    name,
+    state: 'Failed',
+    text: `${formatQuantity(unproposedValues.count, 'value')} too many${firstValueText(unproposedValues)}`,
+  };
+}
+
+const proposedShareText = (proposedCount: number, learnedCount: number): string =>
+  `${proposedCount} of ${formatQuantity(learnedCount, 'learned value')} ` +
+  `${proposedCount === 1 ? 'was' : 'were'} proposed`;
+
+function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutputCheck {
+  const name = 'all learned';
+  const { submittedCount, orderedLineCount } = learned;
+  const behind = liveLearners(view).map((node) => ({ ...node, count: learned.linesLearnedBy(node.node) }));
+  const isWhole = notLearnedReason(view) === null;
+  const counts = behind.map(({ label, count }) => `${label} ${count}`).join(', ');
+  const text =
+    `${counts === '' ? orderedLineCount : counts} of ` +
+    `${formatQuantity(submittedCount + learned.unsubmittedCount, 'value')}`;
+  if (isWhole) return { name, state: 'OK', text };
+  if (view.endReason === null || learned.isHistoryPartial) return { name, state: 'open', text };
+  const { firstValue } = learned.unlearnedValues;
+  return {
+    name,
+    state: 'Failed',
+    text: `${text}${firstValue === null ? '' : `, ${quoteValue(firstValue)} is missing`}`,
+  };
+}
+
+/** Says which output of the live learners is missing. Returns null if the expectation `learned` is fulfilled. */
+export function notLearnedReason(view: ClusterView): string | null {
+  const { learnedValues } = view;
+  if (learnedValues === null) return 'this cluster runs no atomic broadcast, so nothing was learned';
+  const nodes = [...view.nodes.values()];
+  // We do not wait for a client without planned values, since it submits only what a user types.
+  const isAwaited = ({ node, roles }: NodeView): boolean =>
+    !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
+  const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));
+  if (late.length > 0)
+    return `${formatList(late.map(({ label }) => label))} ${late.length === 1 ? 'has' : 'have'} not started`;
+  const learners = liveLearners(view);
+  if (learners.length === 0) return 'no learner is running';
+  if (learnedValues.unsubmittedCount > 0)
+    return (
+      `${learnedValues.unsubmittedCount} of ` +
+      `${formatQuantity(totalValues(learnedValues), 'value')} still to be submitted`
+    );
+  if (!learnedValues.hasLearnedLines) {
+    const { acknowledgedCount, submittedCount } = learnedValues;
+    const isAnswered = nodes.every(
+      ({ client, exitReason }) => exitReason !== null || client === null || isEverythingAnswered(client),
+    );
+    return isAnswered
+      ? null
+      : `${acknowledgedCount} of ${formatQuantity(submittedCount, 'submitted value')} are known to be decided`;
+  }
+  const counts = learners.map(({ node }) => learnedValues.linesLearnedBy(node));
+  const least = Math.min(...counts);
+  const isShared = learners.length > 1 && counts.every((count) => count === least);
+  const whose = isShared ? 'every live learner' : (learners[counts.indexOf(least)]?.label ?? '');
+  const missing = learnedValues.unlearnedValues.count;
+  const open = nodes.some(
+    ({ client, exitReason }) => exitReason === null && client !== null && !isEverythingAnswered(client),
+  );
+  if (
+    least < learnedValues.orderedLineCount ||
+    (missing > 0 && (open || missing > learnedValues.abandonedSubmissions))
+  ) {
+    return `${whose} has ${least} of ${formatQuantity(learnedValues.submittedCount, 'submitted value')}`;
+  }
+  return null;
+}
+
+const isEverythingAnswered = ({
+  answeredOperations,
+  invokedOperations,
+}: {
+  readonly answeredOperations: number;
+  readonly invokedOperations: number;
+}): boolean => answeredOperations >= invokedOperations;
+
+const totalValues = ({ submittedCount, unsubmittedCount }: LearnedValues): number => submittedCount + unsubmittedCount;
+
+const firstValueText = ({ firstValue }: ValueCount): string =>
+  firstValue === null ? '' : `, such as ${quoteValue(firstValue)}`;
+
+const quoteValue = (value: string): string =>
+  `"${textOfBytes(value.length > 40 ? `${value.slice(0, 40)}...` : value)}"`;

@@ -1,0 +1,249 @@
+/** The cells of the node table, by protocol. The dashboard and the web page of a run show the same cells. */
+import { type Ballot, formatBallot, type Proposal } from '../../paxos/ballot.js';
+import { ballotFormatterOf, type Protocol } from '../../paxos/configuration.js';
+import type { LearnedValuesView } from '../trace/learned.js';
+import {
+  type ClusterView,
+  isAlive,
+  type LogClientView,
+  type LogClusterView,
+  membershipStatusOf,
+  type NodeView,
+  slotsBehind,
+} from '../trace/node-view.js';
+import { plainResult } from '../words/recorded-words.js';
+import { formatProposal, formatThousands } from '../words/words.js';
+
+/** The state of the run at the shown event. */
+export type ShownRun = { readonly cluster: ClusterView };
+
+type CellText = (node: NodeView, run: ShownRun) => string;
+/** A column with its title, and the function that returns its text for a node. */
+export type NodeCell = readonly [title: string, text: CellText];
+
+const slotCell = (title: string, field: SlotField): NodeCell => [
+  title,
+  ({ replica }) => String(replica?.[field] ?? ''),
+];
+
+const commonCells = {
+  ballot: ['ballot', ({ ballot }, run) => ballotText(ballot, run)],
+  promised: ['promised', ({ promisedBallot }, run) => ballotText(promisedBallot, run)],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+export const decreeCells = {
+  ballot: commonCells.ballot,
+  phase: ['phase', ({ ballotPhase }) => ballotPhase],
+  promised: commonCells.promised,
+  accepted: ['accepted', acceptedProposalText],
+  decided: ['decided', ({ decidedProposal }) => decidedProposal?.value ?? ''],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+export const replicaCells = {
+  ...commonCells,
+  accepted: slotCell('accepted', 'lastAcceptedSlot'),
+  decided: slotCell('decided', 'lastDecidedSlot'),
+  executed: slotCell('executed', 'lastAppliedSlot'),
+  lag: ['lag', lagText],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+/** Cells of an atomic broadcast. Each role has different figures, so most cells are empty. */
+export const broadcastCells = {
+  ballot: ['ballot', (node, run) => (node.roles.includes('proposer') ? ballotText(node.ballot, run) : '')],
+  promised: ['promised', (node, run) => (node.roles.includes('acceptor') ? ballotText(node.promisedBallot, run) : '')],
+  known: ['known', ({ roles, replica }) => (roles.includes('acceptor') ? countText(replica?.decidedBelow) : '')],
+  top: ['top', ({ roles, replica }) => (roles.includes('acceptor') ? countText(replica?.endSlot) : '')],
+  submitted: ['submitted', ({ client }) => countText(client?.invokedOperations)],
+  acked: ['acked', ({ client }) => countText(client?.answeredOperations)],
+  learned: ['learned', learnedLinesText],
+  lag: ['lag', (node, run) => countText(learnerLag(node, run) || null)],
+} as const satisfies { readonly [name: string]: NodeCell };
+
+export const clientProgressCell: NodeCell = ['', clientProgressText];
+export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
+  ['answered', answeredCountText],
+  ['last words', ({ hostedNode, client }) => client?.lastOperation ?? hostedNode?.lastPrintedLine ?? ''],
+];
+export const courseProgramCells: readonly [NodeCell, NodeCell] = [
+  ['values', valueCountText],
+  ['last words', ({ hostedNode }) => hostedNode?.lastPrintedLine ?? ''],
+];
+
+type NodeTableContent = {
+  readonly cells: readonly NodeCell[];
+  readonly clientCells: readonly NodeCell[];
+  /** Returns the most important fact about a node, for tables without room for columns. */
+  readonly shortText: CellText;
+};
+
+const sameForClients = (cells: readonly NodeCell[], shortText: CellText): NodeTableContent => ({
+  cells,
+  clientCells: cells,
+  shortText,
+});
+
+export const nodeTables: { readonly [Name in Protocol]: NodeTableContent } = {
+  decrees: sameForClients(Object.values(decreeCells), decreeCellText),
+  log: { cells: Object.values(replicaCells), clientCells: [clientProgressCell], shortText: logCellText },
+  broadcast: sameForClients(Object.values(broadcastCells), broadcastCellText),
+  guests: sameForClients(hostedProgramCells, hostedCellText),
+  course: sameForClients(courseProgramCells, courseCellText),
+};
+
+/** Formats a ballot with the labels of the run. */
+export const formatBallotIn = ({ cluster: { preset } }: ShownRun, ballot: Ballot): string =>
+  (preset === null ? formatBallot : ballotFormatterOf(preset.configuration))(ballot);
+
+export const formatProposalIn = (facts: ShownRun, proposal: Proposal): string =>
+  formatProposal(proposal, (ballot) => formatBallotIn(facts, ballot));
+
+/** Returns the view of the replicated log. Throws for other clusters, since they have no such view. */
+export function logViewOf({ cluster: { logView } }: ShownRun): LogClusterView {
+  if (logView === null) throw new Error('a cluster of single decrees was asked for its log');
+  return logView;
+}
+
+/** Returns the view of learned values. Throws if the cluster is not an atomic broadcast. */
+export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): LearnedValuesView {
+  if (learnedValues === null) throw new Error('only an atomic broadcast has learned values');
+  return learnedValues;
+}
+
+/** Whether the node keeps its full row when room is short: proposers, acceptors, replicas and hosted programs do. */
+export const prefersWholeRow = (node: NodeView): boolean =>
+  node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
+
+/** Whether the node has a row. A service for hosted programs gets a row when a program uses it. */
+const hasRow = ({ roles, receivedMessages, lostMessages }: NodeView): boolean =>
+  !roles.includes('service') || receivedMessages + lostMessages > 0;
+
+export function tableOrder(nodes: Iterable<NodeView>): readonly NodeView[] {
+  const all = [...nodes].filter(hasRow);
+  return [...all.filter(prefersWholeRow), ...all.filter((node) => !prefersWholeRow(node))];
+}
+
+export const ballotText = (ballot: Ballot | null, facts: ShownRun): string =>
+  ballot === null ? '' : formatBallotIn(facts, ballot);
+
+/** Returns the accepted proposal of an acceptor, or the value that a client wants. */
+function acceptedProposalText(node: NodeView, facts: ShownRun): string {
+  if (node.acceptedProposal !== null) return formatProposalIn(facts, node.acceptedProposal);
+  const plan = facts.cluster.preset?.clients.find((client) => client.node === node.node);
+  return plan?.value === undefined || plan.value === null ? '' : `asks ${plan.value}`;
+}
+
+/**
+ * Returns the most important fact about a node for a small cell: its decision, else its accepted proposal, else the
+ * value that it wants.
+ */
+function decreeCellText(node: NodeView, facts: ShownRun): string {
+  if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
+  const held = acceptedProposalText(node, facts);
+  if (held !== '') return held.replaceAll(' = ', '=');
+  return ballotText(node.ballot ?? node.promisedBallot, facts);
+}
+
+/** Returns the role in a replicated log: "leader", "member", "joiner", "removed" or "client". */
+export function logRoleText(node: NodeView, facts: ShownRun): string {
+  if (node.replica === null) return 'client';
+  const standing = membershipStatusOf(node.node, node.replica.diskId, logViewOf(facts));
+  return node.isLeader && standing === 'member' ? 'leader' : standing;
+}
+
+/** Returns how many slots the replica is behind, as text. It is empty if the replica is up to date or down. */
+function lagText(node: NodeView, facts: ShownRun): string {
+  if (node.replica === null || !isAlive(node)) return '';
+  const lag = slotsBehind(node.replica, logViewOf(facts));
+  return lag === 0 ? '' : formatThousands(lag);
+}
+
+/** Deliberately longer than any row: the table itself truncates an answer to fit. */
+const answerLengthMax = 400;
+
+/** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
+function clientProgressText({ client }: NodeView): string {
+  if (client === null) return '';
+  if (client.invokedOperations === 0) return 'no requests yet';
+  const open = client.invokedOperations - client.answeredOperations;
+  // The load generator pads values with dots. Show their count, since "..." would look like a truncated answer.
+  const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
+  const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
+  return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
+}
+
+type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
+
+/** Returns "1/2 done", or "1,204 done" for large numbers. The word is last, so a narrow cell cuts it first. */
+function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
+  if (invokedOperations === 0) return '';
+  return `${formatThousands(answeredOperations)}${invokedOperations < 1_000 ? `/${invokedOperations}` : ''} ${word}`;
+}
+
+/** Returns the text of a small cell: the number of executed slots or answered operations, and how many remain. */
+function logCellText(node: NodeView, facts: ShownRun): string {
+  const { client, replica } = node;
+  if (client !== null) return answeredShareText(client, 'done');
+  const lagging = lagText(node, facts);
+  const slot = replica?.lastAppliedSlot ?? null;
+  const role = logRoleText(node, facts);
+  // A member shows its last applied slot, if it has one. That says more than "member", and the leader has its own mark.
+  if (slot === null || role === 'joiner' || role === 'removed') return role;
+  return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
+}
+
+function learnedLinesText(node: NodeView, facts: ShownRun): string {
+  return node.roles.includes('learner') ? countText(learnedViewOf(facts).linesLearnedBy(node.node)) : '';
+}
+
+function countText(count: number | null | undefined): string {
+  return count == null ? '' : formatThousands(count);
+}
+
+/** Returns the number of submitted values that a running learner has not printed yet. */
+export function learnerLag(node: NodeView, facts: ShownRun): number {
+  if (!node.roles.includes('learner') || !isAlive(node)) return 0;
+  const learned = learnedViewOf(facts);
+  return Math.max(0, learned.submittedCount - learned.linesLearnedBy(node.node));
+}
+
+/** Returns the text of a small cell, for tables without room for columns. */
+function broadcastCellText(node: NodeView, facts: ShownRun): string {
+  const { client, replica, roles } = node;
+  if (client !== null) return answeredShareText(client, 'acked');
+  if (roles.includes('learner')) return `${learnedLinesText(node, facts)} learned`;
+  if (roles.includes('proposer')) return ballotText(node.ballot, facts);
+  const slots = replica?.decidedBelow == null ? '' : ` ${formatThousands(replica.decidedBelow)}`;
+  return `${ballotText(node.promisedBallot, facts)}${slots}`;
+}
+
+/** Returns how many of the requests were answered, such as "310 of 312". */
+function answeredCountText({ hostedNode, client }: NodeView): string {
+  if (client !== null)
+    return client.invokedOperations === 0
+      ? ''
+      : `${formatThousands(client.answeredOperations)} of ${formatThousands(client.invokedOperations)}`;
+  return hostedNode === null || hostedNode.requestCount === 0
+    ? ''
+    : `${formatThousands(hostedNode.answeredCount)} of ${formatThousands(hostedNode.requestCount)}`;
+}
+
+/** Returns the text for a cell of five characters: the number of answers, without the number of requests. */
+function hostedCellText(node: NodeView): string {
+  return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
+}
+
+/** Returns, as text, how many values a client was given to submit, or how many a learner has printed. */
+export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
+  const given = cluster.nodes.get(node)?.client?.invokedOperations;
+  if (given !== undefined) return `${formatThousands(given)} given`;
+  const learned = cluster.learnedValues?.linesLearnedBy(node) ?? 0;
+  return learned === 0 ? '' : `${formatThousands(learned)} learned`;
+}
+
+/** Returns the text of a node's small cell. Clients and learners show how many values they submitted or learned. */
+function courseCellText(node: NodeView, { cluster }: ShownRun): string {
+  if (node.client !== null) return formatThousands(node.client.invokedOperations);
+  return node.roles.includes('learner')
+    ? formatThousands(cluster.learnedValues?.linesLearnedBy(node.node) ?? 0)
+    : `${formatThousands(node.receivedMessages)} in`;
+}

@@ -1,0 +1,214 @@
+/**
+ * Creates and updates the node table's rows for single decrees and hosted programs. The row shows only the current
+ * decree, so late reports about older decrees are ignored.
+ */
+import { type Decree, type NodeId, compareBallots } from '../../paxos/ballot.js';
+import type { Role } from '../../paxos/configuration.js';
+import { type Effect, isSingleDecreeRecord, type PersistRecord, type SendEffect } from '../../paxos/effect.js';
+import type { Message } from '../../paxos/message.js';
+import type { StepRecord } from '../../schema/trace.js';
+import { type MutableNode, emptyClientView, type HostedNodeView } from '../trace/node-view.js';
+import { hostedMessageWords } from '../words/hosted-words.js';
+import { askedProgram } from '../trace/step.js';
+import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+
+/** Creates the row of a node that has not reported yet. */
+export const createNodeView = (node: NodeId, label: string, roles: readonly Role[]): MutableNode => ({
+  node,
+  label,
+  roles,
+  hasAssignedRole: false,
+  passedToken: null,
+  isLeader: false,
+  processState: 'starting',
+  pid: null,
+  incarnation: 0,
+  hasOriginalDisk: true,
+  ballot: null,
+  ballotPhase: '',
+  promisedBallot: null,
+  acceptedProposal: null,
+  decidedProposal: null,
+  sentMessages: 0,
+  receivedMessages: 0,
+  lostMessages: 0,
+  refusedDatagrams: 0,
+  lossRatio: 0,
+  exitReason: null,
+  mustAbstain: false,
+  nodeFaults: {},
+  replica: null,
+  client: null,
+  hostedNode: null,
+  waits: [],
+});
+
+export function resetDecreeState(node: MutableNode): void {
+  node.ballot = null;
+  node.ballotPhase = '';
+  node.promisedBallot = null;
+  node.acceptedProposal = null;
+  node.decidedProposal = null;
+}
+
+export function applyInput(node: MutableNode, { input, effects }: StepRecord, decree: Decree): void {
+  if (input.type === 'message' && input.message.type === 'role') {
+    if (!effects.some((effect) => effect.type === 'ignored')) node.hasAssignedRole = true;
+  }
+  if (input.type === 'boot') node.passedToken = null;
+  for (const effect of effects)
+    if (effect.type === 'send' && effect.message.type === 'token') node.passedToken = effect.message.candidate;
+  if (input.type !== 'boot') return;
+  node.incarnation = input.incarnation;
+  node.hasOriginalDisk = input.canVote;
+  node.hasAssignedRole = false;
+  // After a restart, the node knows only what its disk contains.
+  resetDecreeState(node);
+  for (const record of input.recovered) applyPersist(node, record, decree);
+  node.ballot = null; // `applyPersist` may have restored an old ballot, but a restarted node never reuses it.
+  node.ballotPhase = '';
+}
+
+export function applyPersist(node: MutableNode, record: PersistRecord, decree: Decree): void {
+  if (!isSingleDecreeRecord(record) || record.decree !== decree) return;
+  switch (record.type) {
+    case 'round':
+      node.ballot = { round: record.round, node: node.node };
+      node.ballotPhase = 'preparing';
+      break;
+    case 'promised':
+      node.promisedBallot = record.ballot;
+      break;
+    case 'accepted': {
+      const { ballot } = record.proposal;
+      node.acceptedProposal = record.proposal;
+      // An acceptor that accepts a ballot also promises it.
+      if (node.promisedBallot === null || compareBallots(ballot, node.promisedBallot) > 0) node.promisedBallot = ballot;
+      break;
+    }
+    case 'decided':
+      node.decidedProposal = record.proposal;
+      break;
+  }
+}
+
+/**
+ * Updates the node's view from a promise or vote that the node sends. This matters only for broken nodes: a correct
+ * node persists before it sends, so its view is already up to date.
+ *
+ * A vote for a ballot below the promised ballot is ignored, since the node has not really accepted that proposal.
+ */
+export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
+  if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;
+  const ballot = message.type === 'promise' ? message.ballot : message.proposal.ballot;
+  if (node.promisedBallot !== null && compareBallots(ballot, node.promisedBallot) < 0) return;
+  node.promisedBallot = ballot;
+  if (message.type === 'accepted') node.acceptedProposal = message.proposal;
+}
+
+export function applyEffect(node: MutableNode, effect: Effect, decree: Decree): void {
+  switch (effect.type) {
+    case 'started':
+      node.hasAssignedRole = true;
+      break;
+    case 'propose':
+      if (effect.decree !== decree) break;
+      node.ballot = effect.proposal.ballot;
+      node.ballotPhase = 'accepting';
+      break;
+    case 'preempted':
+      if (effect.decree === decree) node.ballotPhase = 'backing off';
+      break;
+    case 'chosen':
+      if (effect.decree !== decree) break;
+      node.ballotPhase = 'chosen';
+      node.decidedProposal = effect.proposal;
+      break;
+    case 'decide':
+      if (effect.decree !== decree) break;
+      node.decidedProposal = effect.proposal;
+      if (node.ballot === null || node.ballotPhase === '' || node.ballotPhase === 'chosen') break;
+      node.ballotPhase = compareBallots(node.ballot, effect.proposal.ballot) === 0 ? 'chosen' : 'given up';
+      break;
+  }
+}
+
+/** Returns the number of copies that leave the node. */
+export const sentCopiesCount = ({ to }: SendEffect, self: NodeId): number =>
+  to.includes(self) ? to.length - 1 : to.length;
+
+// Steps of hosted programs and of their clients.
+
+const emptyHostedNode: HostedNodeView = { requestCount: 0, answeredCount: 0, lastPrintedLine: '', lastAskedNode: null };
+
+/** Adds the fields of a hosted program to a new row. */
+export function addHostedState(node: MutableNode): MutableNode {
+  if (node.roles.includes('guest')) node.hostedNode = emptyHostedNode;
+  if (node.roles.includes('client')) node.client = emptyClientView;
+  return node;
+}
+
+export function foldHostedStep(nodes: ReadonlyMap<NodeId, MutableNode>, record: StepRecord): void {
+  const node = nodes.get(record.node);
+  if (node === undefined) return;
+  const { input, effects } = record;
+  for (const effect of effects) {
+    if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    else if (effect.type === 'print') updateHostedNode(node, { lastPrintedLine: effect.text });
+    else if (effect.type === 'invoke') {
+      const { client = emptyClientView } = node;
+      const lastOperation = hostedMessageWords(effect.operation);
+      node.client = {
+        ...(client ?? emptyClientView),
+        invokedOperations: (client?.invokedOperations ?? 0) + 1,
+        lastOperation,
+        lastResult: '',
+      };
+      const asked = askedProgram(record);
+      const target = asked === null ? undefined : nodes.get(asked);
+      if (target === undefined) continue;
+      updateHostedNode(target, { requestCount: (target.hostedNode?.requestCount ?? 0) + 1 });
+      updateHostedNode(node, { lastAskedNode: target.node });
+    } else if (effect.type === 'respond') {
+      const isAnswer = input.type === 'message';
+      const client = node.client ?? emptyClientView;
+      const answeredOperations = client.answeredOperations + (isAnswer ? 1 : 0);
+      node.client = { ...client, answeredOperations, lastResult: hostedMessageWords(effect.result) };
+      const asked = node.hostedNode?.lastAskedNode ?? null;
+      const program = isAnswer && asked !== null ? nodes.get(asked) : undefined;
+      if (program !== undefined)
+        updateHostedNode(program, { answeredCount: (program.hostedNode?.answeredCount ?? 0) + 1 });
+    }
+  }
+}
+
+function updateHostedNode(node: MutableNode, news: Partial<HostedNodeView>): void {
+  node.hostedNode = { ...(node.hostedNode ?? emptyHostedNode), ...news };
+}
+
+// Steps of the course's programs.
+
+/** Adds the fields of a student's program to a new row. */
+export function addStudentProgramState(node: MutableNode): MutableNode {
+  node.hostedNode = emptyHostedNode;
+  if (node.roles.includes('client')) node.client = emptyClientView;
+  return node;
+}
+
+export function foldStudentProgramStep(nodes: ReadonlyMap<NodeId, MutableNode>, record: StepRecord): void {
+  const node = nodes.get(record.node);
+  if (node === undefined) return;
+  for (const effect of record.effects) {
+    if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    else if (effect.type === 'print')
+      node.hostedNode = { ...(node.hostedNode ?? emptyHostedNode), lastPrintedLine: effect.text };
+    else if (effect.type === 'invoke') {
+      const client = node.client ?? emptyClientView;
+      node.client = {
+        ...client,
+        invokedOperations: client.invokedOperations + 1,
+        lastOperation: textOfBytes(effect.operation),
+      };
+    }
+  }
+}

@@ -1,0 +1,181 @@
+/** The results of a run so far, for the header of the dashboard and of the web page. */
+import type { Proposal, NodeId } from '../../paxos/ballot.js';
+import type { Protocol } from '../../paxos/configuration.js';
+import { learnerOutputChecks } from './course-checks.js';
+import type { TurningPoint } from '../trace/turning-points.js';
+import { ballotText, learnedViewOf, logViewOf, type ShownRun } from './node-cells.js';
+import { type ClusterView, isAlive, pendingConfigurations, currentConfiguration } from '../trace/node-view.js';
+import type { TrafficView } from '../trace/traffic.js';
+import { formatCount, formatThousands } from '../words/words.js';
+import { nodeInGroup } from '../../paxos/groups.js';
+
+/** A short text. `tone` says whether it is good or bad news. */
+export type Outcome = { readonly text: string; readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent' };
+
+type DecidingRun = ShownRun & {
+  /** The proposal that a quorum has accepted in the open decree, even if no node knows it yet. */
+  readonly chosenProposal: Proposal | null;
+  readonly traffic: Pick<TrafficView, 'answeredOperations' | 'invokedOperations' | 'hadFaults'>;
+};
+
+/** Returns the proposal that a quorum has accepted in the open decree, or null. */
+export function chosenProposalIn(turns: readonly TurningPoint[], { decree }: ClusterView): Proposal | null {
+  const turn = turns.findLast(({ change }) => change.type === 'chosen' && change.decree === decree);
+  return turn?.change.type === 'chosen' ? turn.change.proposal : null;
+}
+
+export const outcomesByProtocol: { readonly [Name in Protocol]: (run: DecidingRun) => readonly Outcome[] } = {
+  decrees: (run) => decreeOutcome(run, false),
+  log: (run) => [...slotOutcome(run, false), ...membershipOutcome(run)],
+  broadcast: (run) => broadcastOutcome(run, false),
+  guests: hostedOutcome,
+  course: courseOutcome,
+};
+
+/** Returns the decided value, and the number of nodes that know it. */
+export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
+  const { cluster, chosenProposal: unlearned } = run;
+  const { chosenProposal } = cluster;
+  if (chosenProposal === null && unlearned !== null) {
+    const text = `${unlearned.value} is chosen in ${ballotText(unlearned.ballot, run)}; nobody knows it yet`;
+    return [{ text, tone: 'accent' }];
+  }
+  if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
+  const rival = [...cluster.nodes.values()].find(
+    ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
+  );
+  if (rival !== undefined) {
+    const text = `decided ${chosenProposal.value}, and ${rival.decidedProposal?.value} by ${rival.label}`;
+    return [{ text, tone: 'bad' }];
+  }
+  const { decidedCount, totalCount } = countDecidedNodes(cluster);
+  const known = `known to ${decidedCount} of ${totalCount}${isShort ? '' : ' learners and clients'}`;
+  return [{ text: `decided ${chosenProposal.value}, ${known}`, tone: decidedCount === totalCount ? 'good' : 'accent' }];
+}
+
+/**
+ * Counts the live learners and clients that know the decision. If no node is alive, as at the end of a recording, all
+ * learners and clients count.
+ */
+function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
+  if (cluster.decisionReceiversCount > 0)
+    return { decidedCount: cluster.decidedNodesCount, totalCount: cluster.decisionReceiversCount };
+  const waiting = [...cluster.nodes.values()].filter(
+    ({ roles }) => roles.includes('learner') || roles.includes('client'),
+  );
+  return {
+    decidedCount: waiting.filter(({ decidedProposal }) => decidedProposal !== null).length,
+    totalCount: waiting.length,
+  };
+}
+
+/** Returns the leader, and the number of decided slots. */
+export function slotOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
+  const { lastDecidedSlot } = logViewOf(run);
+  const slots =
+    lastDecidedSlot === null
+      ? run.chosenProposal === null
+        ? 'no slot decided yet'
+        : 'slot 0 chosen, not yet learned'
+      : `${formatThousands(lastDecidedSlot + 1)} ${lastDecidedSlot === 0 ? 'slot' : 'slots'} decided`;
+  return [leaderOutcome(run, isShort), { text: slots, tone: 'accent' }];
+}
+
+function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
+  const { cluster } = run;
+  const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
+  if (leader === undefined || !isAlive(leader)) return { text: 'nobody leads', tone: 'warn' };
+  const ballot = ballotText(leader.ballot, run);
+  const text = `${leader.label} leads ${isShort ? `(${ballot})` : `with ballot ${ballot}`}`;
+  return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'good' };
+}
+
+export function membershipOutcome(run: ShownRun): readonly Outcome[] {
+  const [next] = pendingConfigurations(logViewOf(run));
+  return next === undefined ? [] : [{ text: `new members from slot ${next.from} on`, tone: 'warn' }];
+}
+
+/** Returns the leader, the number of decided and learned values, and the checks of the learners' output. */
+export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
+  const { cluster } = run;
+  const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
+  const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
+  // The header has room only for this short warning. The page of an acceptor explains the danger.
+  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
+  return [
+    ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
+    ...slotOutcome(run, isShort),
+    { text: `learned ${learned}`, tone: 'accent' },
+    courseChecksOutcome(run),
+    ...membershipOutcome(run),
+  ];
+}
+
+/** Returns the result of all three checks in the shortest form. */
+function courseChecksOutcome({ cluster }: ShownRun): Outcome {
+  const checks = learnerOutputChecks(cluster);
+  if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
+  const failed = checks.filter(({ state }) => state === 'Failed');
+  if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
+  const open = checks.filter(({ state }) => state === 'open').length;
+  if (open > 0) return { text: `${formatCount(open, 'check')} pending`, tone: 'accent' };
+  return { text: `checks ${checks.length} of ${checks.length} OK`, tone: 'good' };
+}
+
+function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {
+  const { answeredOperations, invokedOperations, hadFaults } = traffic;
+  const requests = `${formatThousands(answeredOperations)} of ${formatThousands(invokedOperations)} requests done`;
+  return [
+    { text: cluster.preset?.configuration.guests?.workload ?? '', tone: 'plain' },
+    { text: requests, tone: 'accent' },
+    ...(hadFaults ? [] : [{ text: 'no faults or delays so far', tone: 'warn' } as const]),
+  ];
+}
+
+function courseOutcome(run: ShownRun): readonly Outcome[] {
+  const { orderedLineCount = 0, submittedCount = 0, unsubmittedCount = 0 } = run.cluster.learnedValues ?? {};
+  const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
+  return [{ text: `${learned} values learned`, tone: 'accent' }, courseChecksOutcome(run)];
+}
+
+// Split-brain danger in an atomic broadcast: an acceptor that loses its disk also loses the configuration. If such
+// acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
+
+/**
+ * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
+ * is unknown, and for other protocols.
+ */
+export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
+  const unconfigured = acceptorsWithoutConfiguration(cluster);
+  return unconfigured === null ? null : Math.max(0, phase1QuorumSize(cluster) - 1 - unconfigured.size);
+}
+
+/**
+ * Whether wiping this acceptor's disk would leave a quorum of acceptors without the configuration. That quorum could
+ * start a second, independent broadcast.
+ */
+export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
+  const unconfigured = acceptorsWithoutConfiguration(cluster);
+  return unconfigured !== null && unconfigured.add(node).size >= phase1QuorumSize(cluster);
+}
+
+const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
+
+/** Returns the acceptors that have not stored the latest configuration. Checks all ids up to `acceptorsMax`. */
+function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
+  const multicast = preset?.configuration.multicast;
+  const configuration = logView === null ? null : currentConfiguration(logView);
+  if (multicast === undefined || configuration === null) return null;
+  const unconfigured = new Set<NodeId>();
+  for (let id = 1; id <= multicast.acceptorsMax; id++) {
+    const node = nodeInGroup('acceptors', id);
+    const view = nodes.get(node);
+    if (view?.processState === 'unheard') return null;
+    const seat = configuration.members.find((member) => member.node === node);
+    const hasDisk = view !== undefined && (preset?.storage === 'disk' || isAlive(view));
+    const holdsConfiguration =
+      view?.replica?.configurationNumber === configuration.number && view.replica.diskId === seat?.disk;
+    if (!hasDisk || !holdsConfiguration) unconfigured.add(node);
+  }
+  return unconfigured;
+}

@@ -1,0 +1,318 @@
+/** Updates the rows of replicas and clients from the steps and protocol events of a replicated log. */
+import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot, higherBallot } from '../../paxos/ballot.js';
+import { type Effect, isSingleDecreeRecord, type LogRecord, type PersistRecord } from '../../paxos/effect.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
+import type { Message } from '../../paxos/message.js';
+import type { LogSettings } from '../../paxos/log-settings.js';
+import type { Workload } from '../../paxos/workload.js';
+import { protocolEventOf } from '../../schema/facts.js';
+import type { ClientPlan } from '../../schema/preset.js';
+import type { ActivityCountsRecord, ProtocolEventsRecord, ProtocolEvent, StepRecord } from '../../schema/trace.js';
+import { sentCopiesCount } from './node-steps.js';
+import {
+  emptyClientView,
+  emptyReplicaView,
+  higherSlot,
+  type LogClusterView,
+  type MutableNode,
+} from '../trace/node-view.js';
+import { update } from '../../paxos/update.js';
+
+/** Adds the replica or client fields to a new node view. */
+export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
+  node.hasAssignedRole = true; // A replicated log has no role messages, so every node has its role from the start.
+  if (!node.roles.includes('client')) node.replica = emptyReplicaView;
+  else node.client = { ...emptyClientView, workload: log.plannedWorkloadOf(node.node) };
+  return node;
+}
+
+/**
+ * Sets the node's message and operation counters. Nodes report these counts if the trace level is not `steps`. The
+ * counts are totals since the node's last start.
+ */
+export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
+  const {
+    incarnation,
+    received: receivedMessages,
+    sent: sentMessages,
+    lost: lostMessages,
+    refused: refusedDatagrams,
+    invoked: invokedOperations,
+    answered: answeredOperations,
+  } = counts;
+  const { workload = log?.plannedWorkloadOf(node.node) ?? null } = counts;
+  update(node, { incarnation, receivedMessages, sentMessages, lostMessages, refusedDatagrams });
+  if (node.client !== null) node.client = { ...node.client, invokedOperations, answeredOperations, workload };
+}
+
+type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typeof emptyReplicaView)[field] };
+type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
+
+/**
+ * Number of configurations that are kept. It must cover the current one and the pending ones. Few are pending at a
+ * time, since a change takes effect `window` slots later.
+ */
+const configurationsMax = 16;
+
+export class LogClusterFold implements LogClusterView {
+  ballot: Ballot | null = null;
+  lastDecidedSlot: Slot | null = null;
+  configurations: readonly MemberConfiguration[] = [];
+  /** The node that considers itself the leader at the highest ballot. */
+  leader: NodeId | null = null;
+
+  constructor(
+    readonly settings: LogSettings,
+    private readonly plans: readonly ClientPlan[],
+  ) {}
+
+  /** Returns the workload that the preset gives to the client. */
+  plannedWorkloadOf(client: NodeId): Workload | null {
+    return this.plans.find(({ node }) => node === client)?.workload ?? null;
+  }
+
+  fork(): LogClusterFold {
+    return Object.assign(new LogClusterFold(this.settings, this.plans), this);
+  }
+
+  /** Applies a step to the node's row. Returns the leader after the step. */
+  foldStep(node: MutableNode, { input, effects }: StepRecord): NodeId | null {
+    if (input.type === 'boot') node.incarnation = input.incarnation;
+    for (const effect of effects) if (effect.type === 'send') node.sentMessages += sentCopiesCount(effect, node.node);
+    if (node.client !== null) {
+      const before =
+        input.type === 'boot' ? { ...emptyClientView, workload: this.plannedWorkloadOf(node.node) } : node.client;
+      node.client = clientAfterStep(before, { input, effects });
+      return this.leader;
+    }
+    if (node.replica === null) return this.leader;
+    if (input.type === 'boot') this.#boot(node, input.disk ?? null, input.recovered);
+    const replica: MutableReplica = { ...node.replica };
+    node.replica = replica;
+    for (const effect of effects) this.#foldEffect(node, replica, effect);
+    this.#updateCatchUp(replica);
+    return this.leader;
+  }
+
+  foldProtocolEvents(node: MutableNode, { facts, incarnation }: ProtocolEventsRecord): NodeId | null {
+    node.incarnation = incarnation;
+    if (node.replica === null) return this.leader;
+    for (const fact of facts) {
+      if (fact.type === 'booted') this.#boot(node, fact.disk, []);
+      const replica: MutableReplica = { ...node.replica };
+      node.replica = replica;
+      this.#foldFact(node, replica, fact);
+      this.#updateCatchUp(replica);
+    }
+    return this.leader;
+  }
+
+  /** Clears the state that was only in the memory of the process. */
+  foldExit(node: MutableNode): void {
+    if (this.leader === node.node) this.leader = null;
+    if (node.replica !== null)
+      node.replica = { ...node.replica, state: 'idle', isCatchingUp: false, nodesBlockingStart: [] };
+  }
+
+  #boot(node: MutableNode, diskId: string | null, recovered: readonly PersistRecord[]): void {
+    if (this.leader === node.node) this.leader = null;
+    node.ballot = null;
+    node.promisedBallot = null;
+    const replica: MutableReplica = { ...emptyReplicaView, diskId };
+    node.replica = replica;
+    for (const record of recovered) if (!isSingleDecreeRecord(record)) this.#recover(node, replica, record);
+  }
+
+  #recover(node: MutableNode, replica: MutableReplica, record: LogRecord): void {
+    this.#foldPersist(node, replica, record);
+    if (record.type === 'log-snapshot' && record.slot > 0) {
+      replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slotBefore(record.slot));
+    }
+  }
+
+  #foldEffect(node: MutableNode, replica: MutableReplica, effect: Effect): void {
+    switch (effect.type) {
+      case 'persist':
+        if (!isSingleDecreeRecord(effect.record)) this.#foldPersist(node, replica, effect.record);
+        break;
+      case 'scout':
+        replica.state = 'scouting';
+        node.ballot = effect.ballot;
+        break;
+      case 'preempted':
+        this.#preempt(node, replica, effect.ballot);
+        break;
+      case 'leader-changed':
+        // A null ballot means that this node was the leader and steps down, since no quorum has answered it.
+        if (effect.ballot === null) this.#stepDown(node, replica);
+        else if (nodeOfMemberId(effect.ballot.node) !== node.node) replica.state = 'following';
+        node.ballot = effect.ballot ?? node.ballot;
+        replica.nodesBlockingStart = [];
+        break;
+      case 'decide':
+        this.#decide(replica, effect.decree);
+        break;
+      case 'blocked':
+        // An effect with `leaving` or `change` blocks only a membership change. The replicated log keeps running.
+        if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
+        break;
+      case 'send':
+        this.#foldSend(replica, effect.message);
+        break;
+      case 'propose':
+        break; // The row is updated when the node accepts its own proposal.
+      default: {
+        const event = protocolEventOf(effect);
+        if (event !== null) this.#foldFact(node, replica, event);
+      }
+    }
+  }
+
+  /** Updates the row from a sent message, since some messages reveal the state of their sender. */
+  #foldSend(replica: MutableReplica, message: Message): void {
+    if (message.type === 'catch-up' || message.type === 'snapshot-request') replica.isCatchingUp = true;
+    if (message.type === 'acceptor-status')
+      update(replica, { decidedBelow: message.decidedBelow, endSlot: message.endSlot });
+  }
+
+  #foldFact(node: MutableNode, replica: MutableReplica, fact: ProtocolEvent): void {
+    switch (fact.type) {
+      case 'booted':
+        node.promisedBallot = fact.promised;
+        replica.lastAppliedSlot = fact.applied > 0 ? slotBefore(fact.applied) : null;
+        break;
+      case 'promised':
+        this.#promise(node, replica, fact.ballot);
+        break;
+      case 'adopted':
+        this.#becomeLeader(node, replica, fact.ballot);
+        break;
+      case 'accepted':
+        this.#promise(node, replica, fact.ballot);
+        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
+        break;
+      case 'proposed':
+        break; // Nothing to do: the leader also reports 'accepted' for its own proposal.
+      case 'applied':
+        this.#apply(replica, fact.slot, fact.history);
+        break;
+      case 'snapshot':
+        this.#install(replica, fact.slot, fact.history, fact.installed);
+        break;
+      case 'configured':
+        this.#configure(replica, fact.configuration);
+        replica.nodesBlockingStart = [];
+        break;
+    }
+  }
+
+  #foldPersist(node: MutableNode, replica: MutableReplica, record: LogRecord): void {
+    switch (record.type) {
+      case 'log-promised':
+        this.#promise(node, replica, record.ballot);
+        break;
+      case 'log-accepted':
+        this.#promise(node, replica, record.ballot);
+        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(record.first, record.values.length));
+        break;
+      case 'log-decided':
+        this.#decide(replica, lastSlotOf(record.first, record.proposals.length));
+        break;
+      case 'log-known':
+        if (record.decided > 0) this.#decide(replica, slotBefore(record.decided));
+        break;
+      case 'log-snapshot':
+        replica.snapshotSlot = higherSlot(replica.snapshotSlot, record.slot);
+        if (record.slot > 0) this.#decide(replica, slotBefore(record.slot));
+        break;
+      case 'log-members':
+        for (const configuration of record.configurations) this.#configure(replica, configuration);
+        break;
+      case 'checkpoint':
+        for (const each of record.records) this.#foldPersist(node, replica, each);
+        break;
+      case 'log-round':
+        break; // Nothing to do: the 'scout' effect carries the same round.
+    }
+  }
+
+  /** Sets the promised ballot. A leader that promised a higher ballot no longer leads. */
+  #promise(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    node.promisedBallot = higherBallot(node.promisedBallot, ballot);
+    if (replica.state !== 'leading' || node.ballot === null || compareBallots(ballot, node.ballot) <= 0) return;
+    this.#preempt(node, replica, node.ballot);
+  }
+
+  #becomeLeader(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    replica.state = 'leading';
+    replica.nodesBlockingStart = [];
+    node.ballot = ballot;
+    if (this.ballot !== null && compareBallots(ballot, this.ballot) < 0) return;
+    this.ballot = ballot;
+    this.leader = node.node;
+  }
+
+  #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
+    // Ignores the pre-emption of an old ballot: the node has already moved on to a higher ballot.
+    if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
+    this.#stepDown(node, replica);
+  }
+
+  #stepDown(node: MutableNode, replica: MutableReplica): void {
+    replica.state = 'idle';
+    if (this.leader === node.node) this.leader = null;
+  }
+
+  #decide(replica: MutableReplica, slot: Slot): void {
+    replica.lastDecidedSlot = higherSlot(replica.lastDecidedSlot, slot);
+    this.lastDecidedSlot = higherSlot(this.lastDecidedSlot, slot);
+  }
+
+  #apply(replica: MutableReplica, slot: Slot, history: number): void {
+    replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slot);
+    replica.historyDigest = history;
+    this.#decide(replica, slot);
+  }
+
+  #install(replica: MutableReplica, slot: Slot, history: number, isInstalled: boolean): void {
+    replica.snapshotSlot = higherSlot(replica.snapshotSlot, slot);
+    if (isInstalled && slot > 0) this.#apply(replica, slotBefore(slot), history);
+  }
+
+  #configure(replica: MutableReplica, configuration: MemberConfiguration): void {
+    replica.configurationNumber = Math.max(replica.configurationNumber ?? 0, configuration.number);
+    if (this.configurations.some(({ number }) => number === configuration.number)) return;
+    const all = [...this.configurations, configuration].sort((a, b) => a.number - b.number);
+    this.configurations = all.slice(-configurationsMax);
+  }
+
+  #updateCatchUp(replica: MutableReplica): void {
+    if (
+      replica.isCatchingUp &&
+      (this.lastDecidedSlot === null || (replica.lastAppliedSlot ?? -1) >= this.lastDecidedSlot)
+    ) {
+      replica.isCatchingUp = false;
+    }
+  }
+}
+
+const lastSlotOf = (first: Slot, count: number): Slot => decreeNumber(first + Math.max(0, count - 1));
+const slotBefore = (slot: Slot): Slot => decreeNumber(slot - 1);
+
+function clientAfterStep(
+  before: MutableClient,
+  { input, effects }: Pick<StepRecord, 'input' | 'effects'>,
+): MutableClient {
+  const after: MutableClient = { ...before };
+  if (input.type === 'load') after.workload = input.workload;
+  for (const effect of effects) {
+    if (effect.type === 'invoke') {
+      after.invokedOperations++;
+      after.lastOperation = effect.operation;
+    } else if (effect.type === 'respond') {
+      after.answeredOperations++;
+      after.lastResult = effect.result;
+    }
+  }
+  return after;
+}

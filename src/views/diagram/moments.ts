@@ -1,0 +1,90 @@
+/** Finds the event that the user describes: by a time, a slot, a ballot, or any words of the event log. */
+import { ballotFormatterOf, type ClusterLayout, decisionUnitOf } from '../../paxos/configuration.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { diagramNamesOf, turningPointWords } from './row-text.js';
+import { TurningPointFold } from '../trace/turning-points.js';
+import { createEventLog } from '../sentences/event-log.js';
+
+/** Examples for error messages and help. */
+export const momentExamples =
+  'a time (2.0s), a slot (slot 7), a ballot (1.p2), an event (event 92) or text from the event log';
+
+/** Like `momentExamples`, but with the slot and ballot of the run's first proposal, if it has one. */
+export function momentExamplesOf(records: Iterable<TraceRecord>): string {
+  const others = 'an event (event 92) or text from the event log';
+  let configuration: ClusterLayout | null = null;
+  for (const record of records) {
+    if (record.kind === 'run') configuration = record.preset.configuration;
+    const first = record.kind === 'step' ? record.effects.find((effect) => effect.type === 'propose') : undefined;
+    if (first === undefined || configuration === null) continue;
+    const slot = decisionUnitOf(configuration) === 'slot' ? `a slot (slot ${first.decree}), ` : '';
+    return `a time (2.0s), ${slot}a ballot (${ballotFormatterOf(configuration)(first.proposal.ballot)}), ${others}`;
+  }
+  return `a time (2.0s), ${others}`;
+}
+
+/**
+ * Returns the 1-based number of the event that `moment` describes, or null.
+ * - "2.0s" finds the last event up to that time.
+ * - "slot 7" finds the event that chose the value of that slot.
+ * - Other text, such as the ballot "1.p2", is searched for in the events that follow event number `after`.
+ */
+export function findMoment(records: Iterable<TraceRecord>, moment: string, after = 0): number | null {
+  const [, digits, unit] = /^(\d+(?:\.\d+)?) ?(ms|s)$/.exec(moment) ?? [];
+  if (digits !== undefined) return lastEventUntil(records, Number(digits) * (unit === 's' ? 1_000 : 1));
+  const [, number] = /^event (\d+)$/.exec(moment) ?? [];
+  if (number !== undefined) return Number(number);
+  const [, slot] = /^slot (\d+)$/.exec(moment) ?? [];
+  return slot === undefined ? firstEventWithWords(records, moment, after) : eventThatChose(records, Number(slot));
+}
+
+function lastEventUntil(records: Iterable<TraceRecord>, atMs: number): number | null {
+  let event = 0;
+  for (const record of records) {
+    if (record.atMs > atMs) break;
+    event++;
+  }
+  return event === 0 ? null : event;
+}
+
+function eventThatChose(records: Iterable<TraceRecord>, slot: number): number | null {
+  const turns = new TurningPointFold(turningPointsMax);
+  for (const record of records) {
+    turns.fold(record);
+    const chosen = turns.turningPoints.findLast(
+      ({ change }) => change.type === 'chosen' && change.decree <= slot && slot < change.decree + change.count,
+    );
+    if (chosen !== undefined) return chosen.event;
+  }
+  return null;
+}
+
+/** Finds the first event with these words. Only whole words match, so that "1.p2" does not find "11.p2". */
+function firstEventWithWords(records: Iterable<TraceRecord>, words: string, after: number): number | null {
+  const escaped = words.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const pattern = new RegExp(`(?<![\\p{L}\\p{N}.])${escaped}(?![\\p{L}\\p{N}])`, 'iu');
+  const log = createEventLog(linesMax);
+  const turns = new TurningPointFold(turningPointsMax);
+  let names: ReturnType<typeof diagramNamesOf> | null = null;
+  let event = 0;
+  for (const record of records) {
+    event++;
+    if (record.kind === 'run') names = diagramNamesOf(record.preset.configuration);
+    log.fold(record);
+    turns.fold(record);
+    if (event <= after || names === null) continue;
+    const texts = [];
+    for (let index = log.lines.length - 1; log.lines[index]?.event === event; index--) {
+      const line = log.lines[index];
+      if (line !== undefined) texts.push(`${line.label} ${line.text}`);
+    }
+    const turn = turns.turningPoints.at(-1);
+    if (turn?.event === event && turn.change.type !== 'presence') texts.push(turningPointWords(turn.change, names));
+    if (texts.some((text) => pattern.test(text))) return event;
+  }
+  return null;
+}
+
+/** The search looks only at what the latest record produced, so these limits can be small. */
+const turningPointsMax = 20;
+const linesMax = 100;

@@ -1,0 +1,266 @@
+/**
+ * Checks requests to a running cluster. Returns one sentence if a request is impossible, else null. Live and simulated
+ * clusters refuse the same requests. Also computes the network faults after a request.
+ */
+import { withLinkCut, withLossRatio } from '../../faults/rules.js';
+import type { FaultRule, FaultSettings } from '../../faults/settings.js';
+import {
+  allNodes,
+  type ClusterLayout,
+  labelOf,
+  protocolOf,
+  rolesOf,
+  type PaxosProtocol,
+  paxosProtocolOf,
+} from '../../paxos/configuration.js';
+import type { SessionRequest } from '../../schema/session.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { messageRolesByProtocol, messageTypes } from '../../paxos/message.js';
+import type { Crash } from '../../paxos/node-runner.js';
+import { messageName } from '../words/message-words.js';
+import { formatList } from '../words/words.js';
+import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
+import { operationLengthMax } from '../../paxos/command.js';
+import { valueBytesMax } from '../../schema/messages.js';
+
+export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;
+
+type NetworkFaults = Pick<FaultSettings, 'rules' | 'groups'>;
+type NetworkRequestResult =
+  { readonly ok: true; readonly faults: NetworkFaults } | { readonly ok: false; readonly reason: string };
+
+export function applyNetworkRequest(
+  request: NetworkRequest,
+  now: NetworkFaults,
+  configuration: ClusterLayout,
+): NetworkRequestResult {
+  const stranger = nodesInRequest(request).find((node) => !allNodes(configuration).includes(node));
+  if (stranger !== undefined) return { ok: false, reason: unknownNodeText(stranger) };
+  const faults = faultsAfter(request, now);
+  const problem = problemOfRules(configuration, faults.rules) ?? problemOfGroups(configuration, faults.groups);
+  return problem === null ? { ok: true, faults } : { ok: false, reason: problem };
+}
+
+function faultsAfter(request: NetworkRequest, { rules, groups }: NetworkFaults): NetworkFaults {
+  switch (request.type) {
+    case 'loss':
+      return { rules: withLossRatio(rules, request.node, request.lossRatio), groups };
+    case 'cut':
+      return { rules: withLinkCut(rules, request), groups };
+    case 'partition':
+      return { rules, groups: request.groups };
+    case 'faults':
+      return { rules: request.rules, groups: request.groups };
+  }
+}
+
+function nodesInRequest(request: NetworkRequest) {
+  if (request.type === 'cut') return [request.from, request.to];
+  return request.type === 'loss' && request.node !== null ? [request.node] : [];
+}
+
+// Network faults and planned crashes.
+
+/** Limit for delays, the same as in presets. Even when scaled for the slowest speed, such a delay fits in a timer. */
+const delayLimitMs = 3_600_000;
+
+export const unknownNodeText = (node: NodeId): string => `there is no node ${node} in this cluster`;
+
+export function problemOfRules(configuration: ClusterLayout, rules: readonly FaultRule[]): string | null {
+  const nodes = allNodes(configuration);
+  for (const { from, to, delayMinMs, delayMaxMs } of rules) {
+    const stranger = [from, to].find((node) => node !== null && !nodes.includes(node)) ?? null;
+    if (stranger !== null) return unknownNodeText(stranger);
+    if (delayMinMs > delayMaxMs) {
+      return `invalid delay from ${delayMinMs} to ${delayMaxMs} ms: write the smaller number first`;
+    }
+    if (delayMaxMs > delayLimitMs) return `a delay of ${delayMaxMs} ms is too long: the limit is one hour`;
+  }
+  return null;
+}
+
+export function problemOfGroups(configuration: ClusterLayout, groups: FaultSettings['groups']): string | null {
+  const nodes = allNodes(configuration);
+  const all = groups.flat();
+  const stranger = all.find((node) => !nodes.includes(node));
+  if (stranger !== undefined) return unknownNodeText(stranger);
+  const twice = all.find((node, index) => all.indexOf(node) < index);
+  if (twice !== undefined) return `${labelOf(configuration, twice)} cannot be in two groups of a partition`;
+  return groups.length === 1 ? 'a partition needs at least two groups' : null;
+}
+
+/**
+ * Checks a planned crash. Returns one sentence if the crash can never happen, since such a plan is probably a mistake.
+ */
+export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
+  const { point, on, nth } = crash;
+  if (nth < 1)
+    return `cannot crash at message number ${nth}; use 1 for the next message of this type, 2 for the one after it`;
+  const roles = rolesOf(configuration, node);
+  const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
+  const able = point === 'before-send' ? from : to;
+  const label = labelOf(configuration, node);
+  const verb = point === 'before-send' ? 'sends' : 'gets';
+  if (able.length === 0)
+    return `no node in this cluster ${verb} ${messageName(on)} messages, so this crash would never happen`;
+  if (!roles.some((role) => able.includes(role))) {
+    const others = formatList(able.map((role) => `${role}s`));
+    return `${label} never ${verb} ${messageName(on)} messages: only ${others} do`;
+  }
+  if (point === 'torn-persist' && roles.every((role) => role === 'client')) {
+    return `${label} is a client and keeps nothing on disk, so it cannot crash during a disk write`;
+  }
+  return null;
+}
+
+/**
+ * Returns the names of the messages that can trigger a planned crash of `node` at this crash point. If `node` is null,
+ * returns the names of all messages of the protocol.
+ */
+export function messageNamesForCrash(
+  configuration: ClusterLayout,
+  node: NodeId | null,
+  point: Crash['point'],
+): string[] {
+  const rolesByType = messageRolesByProtocol[protocolOf(configuration)];
+  const types = messageTypes.filter((type) =>
+    node === null
+      ? rolesByType[type] !== undefined
+      : problemOfCrash(configuration, node, { point, on: type, nth: 1 }) === null,
+  );
+  return types.map(messageName);
+}
+
+// Requests to clients.
+
+type ProposeRequest = Extract<SessionRequest, { type: 'propose' }>;
+type LoadRequest = Extract<SessionRequest, { type: 'load' }>;
+
+const utf8Encoder = new TextEncoder();
+
+export function problemOfProposal(
+  configuration: ClusterLayout,
+  { value, proposer, client }: ProposeRequest,
+): string | null {
+  const problem = clientRequestRules[paxosProtocolOf(configuration)].findProblem(value);
+  if (problem !== null) return problem;
+  const { proposers, clients } = configuration;
+  return (
+    problemOfRole(configuration, proposer, proposers, 'proposer') ??
+    problemOfRole(configuration, client, clients, 'client')
+  );
+}
+
+export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {
+  const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
+  if (workloadProblem !== null) return workloadProblem;
+  if (workload?.type === 'load' && workload.outstanding < 1)
+    return 'to generate load, set the number of pending operations per client to 1 or more';
+  return problemOfRole(configuration, client, configuration.clients, 'client');
+}
+
+/** Converts the typed text to the form that the state machine of the client expects. */
+export const toClientInput = (configuration: ClusterLayout, typed: string): string =>
+  clientRequestRules[paxosProtocolOf(configuration)].toInput(typed);
+
+type ClientRequestRules = {
+  readonly findProblem: (value: string) => string | null;
+  readonly toInput: (typed: string) => string;
+  readonly workloadProblem: string | null;
+};
+
+const unchangedText = (typed: string): string => typed;
+
+const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules } = {
+  decrees: {
+    findProblem: problemOfValue,
+    toInput: unchangedText,
+    workloadProblem: 'clients can generate load only for a replicated log, but this cluster decides single values',
+  },
+  log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
+  broadcast: {
+    findProblem: problemOfOperation,
+    toInput: bytesOfText,
+    workloadProblem: 'clients of an atomic broadcast cannot generate load: press p to submit a value',
+  },
+};
+
+/** Returns the sentence for a request to a client that is not running. `client` is null if any client would do. */
+export const clientDownText = (configuration: ClusterLayout, client: NodeId | null): string =>
+  client === null ? 'no client is running' : `${labelOf(configuration, client)} is not running`;
+
+function problemOfValue(value: string): string | null {
+  if (value === '') return 'an empty value cannot be proposed';
+  const bytes = utf8Encoder.encode(value).length;
+  return bytes > valueBytesMax ? `the value is too long: ${bytes} bytes, the limit is ${valueBytesMax}` : null;
+}
+
+function problemOfOperation(operation: string): string | null {
+  if (operation === '') return 'an empty operation cannot be proposed';
+  if (/[\n\r]/.test(operation)) return 'an operation must be a single line';
+  const { length } = operation;
+  if (length <= operationLengthMax) return null;
+  return `the operation is too long: ${length} characters, the limit is ${operationLengthMax}`;
+}
+
+function problemOfRole(
+  configuration: ClusterLayout,
+  node: NodeId | null,
+  seats: readonly NodeId[],
+  role: string,
+): string | null {
+  if (node === null || seats.includes(node)) return null;
+  return allNodes(configuration).includes(node)
+    ? `${labelOf(configuration, node)} is not a ${role}`
+    : unknownNodeText(node);
+}
+
+// Requests to processes.
+
+/** The phase of a process. In the phases 'stopping' and 'killed', the process still runs for a moment. */
+export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 'killed';
+
+type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
+
+/** Why each request is refused, by the state of the process. The reason is shown after the node's label. */
+const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
+  start: {
+    starting: 'is running already',
+    up: 'is running already',
+    paused: 'is running already',
+    stopping: 'is running already',
+    killed: 'is running already',
+  },
+  stop: { down: 'is not running', stopping: 'is already stopping', killed: 'is already stopping' },
+  // A process that is being stopped can still be killed.
+  kill: { down: 'is not running', killed: 'is already being killed' },
+  pause: {
+    down: 'is not running',
+    starting: 'is still starting',
+    paused: 'is paused already',
+    stopping: 'is stopping',
+    killed: 'is stopping',
+  },
+  resume: {
+    down: 'is not running',
+    starting: 'is not paused',
+    up: 'is not paused',
+    stopping: 'is not paused',
+    killed: 'is not paused',
+  },
+  release: {
+    down: 'is not running, so the messages that were held back for it are lost',
+    paused: 'is paused: resume it first',
+  },
+  'plan-crash': {
+    down: 'is not running',
+    starting: 'is still starting',
+    stopping: 'is stopping',
+    killed: 'is stopping',
+  },
+};
+
+export function problemOfProcess(label: string, request: ProcessRequest, phase: ProcessPhase): string | null {
+  const refusal = refusalsByRequest[request][phase];
+  return refusal === undefined ? null : `${label} ${refusal}`;
+}

@@ -1,0 +1,248 @@
+/**
+ * Computes from the trace of an atomic broadcast which values clients submitted, and which values each learner printed.
+ * All other events are ignored, so a run is judged only by the learners' output.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { ClientPlan, Preset } from '../../schema/preset.js';
+import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { update } from '../../paxos/update.js';
+import { forkInto } from './fork.js';
+
+/** The first line in which the output of a learner differs from the longest output so far. */
+export type OrderViolation = {
+  readonly node: NodeId;
+  /** The index of the line. The first one is 0. */
+  readonly lineIndex: number;
+  readonly value: string;
+  readonly expectedValue: string;
+};
+
+/** The size of a set of values, and its first value as an example. */
+export type ValueCount = { readonly count: number; readonly firstValue: string | null };
+
+export type LearnedValuesView = {
+  /** Number of submitted values. A value counts as often as it was submitted. */
+  readonly submittedCount: number;
+  /** Number of planned values not submitted yet, including those of clients that start later. */
+  readonly unsubmittedCount: number;
+  /** The highest number of lines that any one learner has printed. */
+  readonly orderedLineCount: number;
+  /** Returns the number of lines that this learner has printed since its start. The result is 0 for other nodes. */
+  linesLearnedBy(node: NodeId): number;
+  readonly orderViolation: OrderViolation | null;
+  /**
+   * Values that were printed more often than submitted, according to the reports so far. The report of a submission may
+   * arrive later.
+   */
+  readonly unproposedValues: ValueCount;
+  /** Values that were submitted and that no learner has printed yet. */
+  readonly unlearnedValues: ValueCount;
+  /**
+   * Whether the trace contains the lines that learners print. Only trace level `steps` does. Other levels report only
+   * the number of submitted values.
+   */
+  readonly hasLearnedLines: boolean;
+  /** Number of values that were acknowledged to live clients. */
+  readonly acknowledgedCount: number;
+  /** Whether a learner ran before the trace began. Then the lines are counted from the first reported line. */
+  readonly isHistoryPartial: boolean;
+  /** Number of values that were not acknowledged when their client ended. These values may be lost. */
+  readonly abandonedSubmissions: number;
+};
+
+type ClientProgress = { readonly plannedCount: number; invokedCount: number; answeredCount: number; isGone: boolean };
+
+export class LearnedValuesFold implements LearnedValuesView {
+  submittedCount = 0;
+  abandonedSubmissions = 0;
+  orderViolation: OrderViolation | null = null;
+  isHistoryPartial = false;
+  /** Position of the first reported line; null until there is one. */
+  private first: number | null = null;
+  private order = new CopyOnWriteLines();
+  private learned = new Map<NodeId, number>();
+  private clients = new Map<NodeId, ClientProgress>();
+  /** For each value, how often it was submitted minus how often it was printed. Entries of 0 are removed. */
+  private unlearnedByValue = new Map<string, number>();
+  private missing = 0;
+  private unproposed = 0;
+
+  readonly hasLearnedLines: boolean;
+
+  constructor(
+    { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
+    /**
+     * Whether clients exit on their own after their last value, as the students' programs do. A client's unacknowledged
+     * values normally count as abandoned on any exit. With this flag, they count as abandoned only if the client was
+     * stopped or killed.
+     */
+    private readonly mayEnd = false,
+  ) {
+    this.hasLearnedLines = trace === 'steps';
+    for (const plan of clients) {
+      this.clients.set(plan.node, {
+        plannedCount: plannedValueCount(plan),
+        invokedCount: 0,
+        answeredCount: 0,
+        isGone: false,
+      });
+    }
+  }
+
+  fork(): LearnedValuesFold {
+    const fork = forkInto(new LearnedValuesFold({ clients: [] }), this);
+    for (const [node, client] of this.clients) fork.clients.set(node, { ...client });
+    return fork;
+  }
+
+  fold(record: TraceRecord): void {
+    if (record.kind === 'step') this.#step(record);
+    if (record.kind === 'counts') this.#count(record);
+    if (record.kind !== 'process') return;
+    const { subject, event } = record;
+    if (event.type === 'exited' && (event.expected || !this.mayEnd)) this.#end(subject);
+  }
+
+  get orderedLineCount(): number {
+    return this.order.length;
+  }
+
+  get unsubmittedCount(): number {
+    let count = 0;
+    for (const { plannedCount, invokedCount, isGone } of this.clients.values()) {
+      if (!isGone) count += Math.max(0, plannedCount - invokedCount);
+    }
+    return count;
+  }
+
+  get acknowledgedCount(): number {
+    let count = 0;
+    for (const { answeredCount, isGone } of this.clients.values()) if (!isGone) count += answeredCount;
+    return count;
+  }
+
+  linesLearnedBy(node: NodeId): number {
+    return Math.max(0, (this.learned.get(node) ?? 0) - (this.first ?? 0));
+  }
+
+  get unlearnedValues(): ValueCount {
+    return { count: this.missing, firstValue: this.missing === 0 ? null : this.#firstUnlearned((owed) => owed > 0) };
+  }
+
+  get unproposedValues(): ValueCount {
+    return {
+      count: this.unproposed,
+      firstValue: this.unproposed === 0 ? null : this.#firstUnlearned((owed) => owed < 0),
+    };
+  }
+
+  #firstUnlearned(matches: (owed: number) => boolean): string | null {
+    for (const [value, owed] of this.unlearnedByValue) if (matches(owed)) return value;
+    return null;
+  }
+
+  #step({ node, input, effects }: StepRecord): void {
+    if (input.type === 'boot') this.#boot(node);
+    for (const effect of effects) {
+      if (effect.type === 'invoke') this.#submit(node, effect.operation);
+      else if (effect.type === 'respond') this.#acknowledge(node);
+      else if (effect.type === 'snapshot') this.isHistoryPartial = true;
+      else if (effect.type === 'chat-log') this.#learn(node, effect.from, effect.lines);
+    }
+  }
+
+  /**
+   * Adds the values that the client has submitted since its last report. The values of earlier incarnations still
+   * count.
+   */
+  #count({ node, invoked: invokedCount, answered: answeredCount }: ActivityCountsRecord): void {
+    const client = this.clients.get(node);
+    if (client === undefined) return;
+    this.submittedCount += Math.max(0, invokedCount - client.invokedCount);
+    update(client, { invokedCount, answeredCount, isGone: false });
+  }
+
+  #boot(node: NodeId): void {
+    this.learned.delete(node);
+    const client = this.clients.get(node);
+    if (client === undefined) return;
+    this.#end(node);
+    update(client, { invokedCount: 0, answeredCount: 0, isGone: false });
+  }
+
+  /** Handles the end of a client. Its values without an acknowledgement may be lost. */
+  #end(node: NodeId): void {
+    const client = this.clients.get(node);
+    if (client === undefined || client.isGone) return;
+    this.abandonedSubmissions += client.invokedCount - client.answeredCount;
+    client.isGone = true;
+  }
+
+  #submit(node: NodeId, value: string): void {
+    const client = this.clients.get(node);
+    if (client !== undefined) client.invokedCount++;
+    this.submittedCount++;
+    this.#countUnlearned(value, 1);
+  }
+
+  #acknowledge(node: NodeId): void {
+    const client = this.clients.get(node);
+    if (client !== undefined) client.answeredCount++;
+  }
+
+  #learn(node: NodeId, from: number, lines: readonly string[]): void {
+    this.learned.set(node, from + lines.length);
+    this.first ??= this.isHistoryPartial ? from : 0;
+    for (const [index, value] of lines.entries()) {
+      const line = from + index - this.first;
+      if (line < 0) continue; // The line was printed before the trace began, and repeated after a restart.
+      // Stops if the trace lacks earlier lines of this learner. Lines after a gap have no known position.
+      if (line > this.order.length) return;
+      if (line === this.order.length) {
+        this.order.add(value);
+        this.#countUnlearned(value, -1);
+      } else if (this.orderViolation === null && this.order.at(line) !== value) {
+        this.orderViolation = { node, lineIndex: from + index, value, expectedValue: this.order.at(line) ?? '' };
+      }
+    }
+  }
+
+  #countUnlearned(value: string, change: 1 | -1): void {
+    const before = this.unlearnedByValue.get(value) ?? 0;
+    const after = before + change;
+    if (after === 0) this.unlearnedByValue.delete(value);
+    else this.unlearnedByValue.set(value, after);
+    this.missing += Math.max(0, after) - Math.max(0, before);
+    this.unproposed += Math.max(0, -after) - Math.max(0, -before);
+  }
+}
+
+const plannedValueCount = ({ values }: ClientPlan): number =>
+  values === undefined ? 0 : values.given.length + values.count;
+
+/**
+ * An append-only list that is shared by its forks. Each fork reads the shared lines only up to its own length. If a
+ * fork appends a line that differs from the next shared line, it copies the list first.
+ */
+class CopyOnWriteLines {
+  private lines: string[] = [];
+  length = 0;
+
+  at(index: number): string | undefined {
+    return index < this.length ? this.lines[index] : undefined;
+  }
+
+  add(line: string): void {
+    if (this.length < this.lines.length && this.lines[this.length] !== line) {
+      this.lines = this.lines.slice(0, this.length);
+    }
+    this.lines[this.length++] = line;
+  }
+
+  fork(): CopyOnWriteLines {
+    const fork = new CopyOnWriteLines();
+    fork.lines = this.lines;
+    fork.length = this.length;
+    return fork;
+  }
+}

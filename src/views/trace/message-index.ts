@@ -1,0 +1,152 @@
+/**
+ * Finds messages by key. The messages of one step are next to each other in the list, so the index needs only one
+ * number for each step. A map with a text key for each message would be far slower.
+ */
+import { isSameMessageKey } from '../../faults/held-messages.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { Message } from '../../paxos/message.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { forkInto } from './fork.js';
+import { getOrAdd } from '../../paxos/update.js';
+
+/** The messages of one incarnation of a node. */
+type IncarnationIndex = {
+  readonly firstIdByStep: Map<number, number>;
+  /** The newest step whose messages were dropped. */
+  lastDroppedStep: number;
+};
+
+type IndexedMessage = { readonly id: number; readonly key: MessageKey };
+
+export class MessageIndex<Message extends IndexedMessage> {
+  readonly #incarnations = new Map<NodeId, Map<number, IncarnationIndex>>();
+
+  /** Indexes the messages. The list may grow at its end; call `add` for each new message. */
+  constructor(
+    /** The messages. Their ids increase by one for each message. */
+    private readonly messages: readonly Message[],
+  ) {
+    for (const message of messages) this.add(message);
+  }
+
+  add({ id, key }: Message): void {
+    const { firstIdByStep } = this.#incarnationOf(key);
+    const first = firstIdByStep.get(key.step);
+    // A step's messages get consecutive ids, so this one should have the id `first + key.part`. A higher id means that
+    // the trace contains the step twice. The index then points to the second copy.
+    if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
+  }
+
+  find(key: MessageKey): Message | undefined {
+    const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
+    if (first === undefined) return undefined;
+    const start = first - (this.messages[0]?.id ?? 0);
+    // Searches backwards from `start + key.part`. The real index may be lower, because a node's messages to itself use
+    // up part numbers but are not in the list.
+    for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
+      const message = this.messages[at];
+      if (message !== undefined && isSameMessageKey(message.key, key)) return message;
+    }
+    return undefined;
+  }
+
+  /** Whether the message is so old that it was removed from the list. */
+  wasDropped(key: MessageKey): boolean {
+    return key.step <= this.#incarnationOf(key).lastDroppedStep;
+  }
+
+  /** Removes messages from the index. `old` contains the messages that were dropped from the beginning of the list. */
+  dropMessages(old: readonly Message[]): void {
+    for (const [index, { key }] of old.entries()) {
+      const next = old[index + 1] ?? this.messages[0];
+      const life = this.#incarnationOf(key);
+      life.lastDroppedStep = Math.max(life.lastDroppedStep, key.step);
+      if (next === undefined || !isSameStep(next.key, key)) life.firstIdByStep.delete(key.step);
+    }
+  }
+
+  #incarnationOf({ from, incarnation }: MessageKey): IncarnationIndex {
+    const lives = getOrAdd(this.#incarnations, from, () => new Map());
+    return getOrAdd(lives, incarnation, () => ({ firstIdByStep: new Map(), lastDroppedStep: -1 }));
+  }
+}
+
+const isSameStep = (one: MessageKey, other: MessageKey): boolean =>
+  one.step === other.step && one.from === other.from && one.incarnation === other.incarnation;
+
+// Messages held at their receivers until the user releases them. The oldest is listed first.
+
+export type HeldMessageCopy = {
+  /** A number that increases by one for each held copy of a message. */
+  readonly id: number;
+  /** The receiver at which the message is held. */
+  readonly node: NodeId;
+  readonly key: MessageKey;
+  /** The content; null until the sending step is reported. */
+  readonly message: Message | null;
+  readonly heldSinceMs: number;
+};
+
+/**
+ * Maximum number of held message copies that are tracked. A real cluster holds far fewer. But if the trace fails to
+ * record releases, stale entries would pile up without this limit.
+ */
+const heldCopiesMax = 20_000;
+
+export class HeldMessageView {
+  readonly copies: { -readonly [field in keyof HeldMessageCopy]: HeldMessageCopy[field] }[] = [];
+  private nextId = 0;
+
+  fold(record: TraceRecord): void {
+    switch (record.kind) {
+      case 'fate':
+        if (record.fate === 'held') this.#hold(record.node, record.message, record.atMs);
+        else if (record.fate === 'lost') this.#release(record.node, record.message);
+        break;
+      case 'step':
+        if (record.cause !== null && this.copies.length > 0) this.#release(record.node, record.cause);
+        break;
+      case 'refused':
+        if (record.message !== null) this.#release(record.node, record.message);
+        break;
+      case 'process':
+        if (record.event.type === 'exited') this.#forget(record.subject);
+        break;
+    }
+  }
+
+  /** Returns an independent copy. */
+  fork(): HeldMessageView {
+    return Object.assign(forkInto(new HeldMessageView(), this), { copies: this.copies.map((copy) => ({ ...copy })) });
+  }
+
+  hasCopy(node: NodeId, key: MessageKey): boolean {
+    return this.#placeOf(node, key) >= 0;
+  }
+
+  /** Fills in the content of a message's held copies. Called when the sender's step is reported. */
+  attachMessage(node: NodeId, key: MessageKey, message: Message): void {
+    for (const copy of this.copies) if (copy.node === node && isSameMessageKey(copy.key, key)) copy.message = message;
+  }
+
+  #hold(node: NodeId, key: MessageKey, heldSinceMs: number): void {
+    this.copies.push({ id: this.nextId++, node, key, message: null, heldSinceMs });
+    if (this.copies.length > heldCopiesMax) this.copies.shift();
+  }
+
+  #release(node: NodeId, key: MessageKey): void {
+    const place = this.#placeOf(node, key);
+    if (place >= 0) this.copies.splice(place, 1);
+  }
+
+  /** Removes the messages that a process held, since they are lost when the process ends. */
+  #forget(node: NodeId): void {
+    const others = this.copies.filter((copy) => copy.node !== node);
+    if (others.length < this.copies.length) this.copies.splice(0, this.copies.length, ...others);
+  }
+
+  #placeOf(node: NodeId, key: MessageKey): number {
+    return this.copies.findIndex((copy) => copy.node === node && isSameMessageKey(copy.key, key));
+  }
+}

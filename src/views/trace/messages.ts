@@ -1,0 +1,336 @@
+/** The messages of a run and their fates. They are computed from the trace with bounded memory. */
+import {
+  type Ballot,
+  type BallotFormatter,
+  compareBallots,
+  type Decree,
+  formatBallot,
+  type NodeId,
+} from '../../paxos/ballot.js';
+import { ballotFormatterOf } from '../../paxos/configuration.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { Message } from '../../paxos/message.js';
+import type {
+  DeliveryFaultRecord,
+  ProcessRecord,
+  RefusedDatagramRecord,
+  StepRecord,
+  TraceRecord,
+} from '../../schema/trace.js';
+import { type HeldMessageCopy, HeldMessageView, MessageIndex } from './message-index.js';
+import { nodeOfMemberId } from '../../paxos/members.js';
+import { keepNewest } from '../../paxos/update.js';
+import { findSentMessage, messageKeyText, type SentCopy, sentCopiesOf } from './step.js';
+import { forkInto } from './fork.js';
+
+export type MessageState =
+  | 'in flight'
+  | 'delivered'
+  | 'lost'
+  | 'delayed'
+  /** The receiver holds the message. */
+  | 'held'
+  | 'duplicated'
+  | 'refused'
+  /** The message arrived too late to matter: it answers an old ballot of the receiver, or belongs to an old decree. */
+  | 'late'
+  /** The message was sent to a process that had ended. */
+  | 'no receiver';
+
+export type MessageView = {
+  /** A number that increases by one for each message. */
+  readonly id: number;
+  /** The number of the trace record in which the message is sent. The first record is 1. */
+  readonly event: number;
+  readonly key: MessageKey;
+  readonly to: NodeId;
+  readonly message: Message;
+  readonly sentAtMs: number;
+  readonly state: MessageState;
+  /** The time at which the message arrived, was lost or was refused; null while it is in flight. */
+  readonly endedAtMs: number | null;
+  /** For a refused, rejected or late message, the reason. For a delayed message, the delay. Otherwise empty. */
+  readonly stateDetail: string;
+  /** The number of the record that set `state`. The first record is 1. */
+  readonly stateEvent: number;
+};
+
+export type MessagesView = {
+  readonly messagesMax: number;
+  /** The messages in the order in which their sends were reported. The list may exceed `messagesMax` by a quarter. */
+  readonly messages: readonly MessageView[];
+  /** Number of older messages that were dropped. */
+  readonly dropped: number;
+  /** All held copies, the longest waiting first. */
+  readonly heldCopies: readonly HeldMessageCopy[];
+  fold(record: TraceRecord): void;
+  /**
+   * Returns an independent copy. If `messages` is given, the copy contains these messages in place of the current ones.
+   */
+  fork(messages?: readonly MessageView[]): MessagesView;
+};
+
+type TrackedMessage = { -readonly [field in keyof MessageView]: MessageView[field] };
+type MessageOutcome = {
+  readonly state: MessageState;
+  readonly atMs: number;
+  readonly isFinal: boolean;
+  readonly stateDetail: string;
+};
+
+/**
+ * The trace may say that a message was delivered or lost before it says that the message was sent. Such early outcomes
+ * wait for the sender's record. They are kept for at most this many messages.
+ */
+const outcomesBeforeSendMax = 4_096;
+
+export function createMessagesView(linesMax: number): MessagesView {
+  return new MessageFold(linesMax);
+}
+
+class MessageFold implements MessagesView {
+  readonly messages: TrackedMessage[] = [];
+  dropped = 0;
+  private held = new HeldMessageView();
+  private nextId = 0;
+  private event = 0;
+  /** The message index. A fork (copy) of this view builds it lazily, since most forks never process a record. */
+  private index: MessageIndex<TrackedMessage> | null = null;
+  /** The fates of messages whose send is not reported yet, by message key. */
+  private readonly earlyOutcomes = new Map<string, MessageOutcome[]>();
+  private readonly exitedNodes = new Set<NodeId>();
+  /** The current ballot of each proposer. Replies to earlier ballots are too late. */
+  private readonly ballots = new Map<NodeId, { readonly decree: Decree; readonly ballot: Ballot }>();
+  private decree = 0;
+  private lateLogMessages = new LateLogMessages();
+  private ballotText: BallotFormatter = formatBallot;
+
+  constructor(readonly messagesMax: number) {}
+
+  get heldCopies(): readonly HeldMessageCopy[] {
+    return this.held.copies;
+  }
+
+  fork(messages: readonly MessageView[] = this.messages): MessagesView {
+    const fork = forkInto(new MessageFold(this.messagesMax), this);
+    return Object.assign(fork, { messages: messages.map((message) => ({ ...message })), index: null });
+  }
+
+  get #messageIndex(): MessageIndex<TrackedMessage> {
+    this.index ??= new MessageIndex(this.messages);
+    return this.index;
+  }
+
+  fold(record: TraceRecord): void {
+    this.event++;
+    this.held.fold(record);
+    switch (record.kind) {
+      case 'run':
+        this.ballotText = ballotFormatterOf(record.preset.configuration);
+        break;
+      case 'step':
+        this.#foldStep(record);
+        break;
+      case 'fate':
+        this.#foldFate(record);
+        break;
+      case 'refused':
+        if (record.message !== null) this.#recordOutcome(record.message, refusedDatagramOutcome(record));
+        break;
+      case 'process':
+        this.#foldProcess(record);
+        break;
+      case 'decree':
+        this.decree = Math.max(this.decree, record.decree);
+        break;
+    }
+  }
+
+  #foldStep(record: StepRecord): void {
+    const { input, cause, effects } = record;
+    if (input.type === 'open-decree') this.decree = Math.max(this.decree, input.decree);
+    if (input.type === 'message' && cause !== null && cause.from !== record.node) {
+      this.#recordOutcome(cause, this.#deliveryOutcome(record, input.message));
+    }
+    this.lateLogMessages.fold(record);
+    for (const effect of effects) {
+      if (effect.type !== 'persist' || effect.record.type !== 'round') continue;
+      const { decree, round } = effect.record;
+      this.ballots.set(record.node, { decree, ballot: { round, node: record.node } });
+    }
+    for (const copy of sentCopiesOf(record)) this.#send(copy, record.atMs);
+    this.#trim();
+  }
+
+  #foldFate(record: DeliveryFaultRecord): void {
+    const { node, message: key, fate } = record;
+    const sent = this.#messageIndex.find(key);
+    if (fate === 'held' && sent !== undefined) this.held.attachMessage(node, key, sent.message);
+    // A message counts as lost only if no other copy of it is still held.
+    if (fate === 'lost' && this.held.hasCopy(node, key)) return;
+    this.#recordOutcome(key, deliveryFaultOutcome(record));
+  }
+
+  #send({ key, to, message }: SentCopy, sentAtMs: number): void {
+    if (to === key.from) return; // Messages to the node itself are not sent over the network.
+    const sent: TrackedMessage = {
+      id: this.nextId++,
+      event: this.event,
+      key,
+      to,
+      message,
+      sentAtMs,
+      state: this.exitedNodes.has(to) ? 'no receiver' : 'in flight',
+      endedAtMs: null,
+      stateDetail: '',
+      stateEvent: this.event,
+    };
+    const known = this.#messageIndex;
+    this.messages.push(sent);
+    known.add(sent);
+    if (this.earlyOutcomes.size === 0) return;
+    const text = messageKeyText(key);
+    const early = this.earlyOutcomes.get(text);
+    if (early === undefined) return;
+    this.earlyOutcomes.delete(text);
+    this.held.attachMessage(to, key, message);
+    for (const outcome of early) applyOutcome(sent, outcome, this.event);
+  }
+
+  #recordOutcome(key: MessageKey, outcome: MessageOutcome): void {
+    const known = this.#messageIndex.find(key);
+    if (known !== undefined) {
+      applyOutcome(known, outcome, this.event);
+      return;
+    }
+    if (this.#messageIndex.wasDropped(key)) return;
+    const text = messageKeyText(key);
+    const early = this.earlyOutcomes.get(text);
+    if (early !== undefined) {
+      if (early.length < 4) early.push(outcome);
+      return;
+    }
+    this.earlyOutcomes.set(text, [outcome]);
+    keepNewest(this.earlyOutcomes, outcomesBeforeSendMax);
+  }
+
+  #deliveryOutcome(record: StepRecord, message: Message): MessageOutcome {
+    const late =
+      this.#lateReason(record.node, message) ??
+      this.lateLogMessages.lateMessageReason(record, message, this.ballotText);
+    const rejection = findSentMessage(record, 'rejected') ?? findSentMessage(record, 'slot-rejected');
+    const stateDetail = late ?? (rejection === null ? '' : `rejected: promised ${this.ballotText(rejection.promised)}`);
+    return { state: late === null ? 'delivered' : 'late', atMs: record.atMs, isFinal: true, stateDetail };
+  }
+
+  /** Returns the reason why a message came too late to matter, or null. */
+  #lateReason(receiver: NodeId, message: Message): string | null {
+    if (!('decree' in message)) return null;
+    if (message.decree < this.decree) return `decree ${message.decree} is over`;
+    const ballot = answeredBallot(message);
+    const own = this.ballots.get(receiver);
+    if (ballot === null || own === undefined || ballot.node !== receiver || own.decree !== message.decree) return null;
+    return compareBallots(ballot, own.ballot) < 0 ? `receiver is already at ${this.ballotText(own.ballot)}` : null;
+  }
+
+  #foldProcess(record: ProcessRecord): void {
+    const { subject, event } = record;
+    if (event.type === 'spawned') this.exitedNodes.delete(subject);
+    if (event.type !== 'exited') return;
+    this.exitedNodes.add(subject);
+    for (const message of this.messages) {
+      if (message.to !== subject || message.endedAtMs !== null) continue;
+      message.state = 'no receiver';
+      message.stateEvent = this.event;
+    }
+  }
+
+  /** Drops old messages, many at a time, since each removal moves the whole list. */
+  #trim(): void {
+    if (this.messages.length <= this.messagesMax * 1.25) return;
+    const old = this.messages.splice(0, this.messages.length - this.messagesMax);
+    this.#messageIndex.dropMessages(old);
+    this.dropped += old.length;
+  }
+}
+
+function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
+  const isSettled = message.endedAtMs !== null;
+  // The network may duplicate a message. The first copy that arrives or is lost settles the state, and other copies are
+  // ignored. The state 'duplicated' is special: it can be set even after that, and 'delivered' never overwrites it.
+  if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
+  if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
+  if (outcome.isFinal) message.endedAtMs = outcome.atMs;
+  if (outcome.stateDetail !== '') message.stateDetail = outcome.stateDetail;
+  message.stateEvent = event;
+}
+
+function deliveryFaultOutcome(record: DeliveryFaultRecord): MessageOutcome {
+  const stateDetail = record.delayMs > 0 ? `delayed by ${record.delayMs} ms` : '';
+  return { state: record.fate, atMs: record.atMs, isFinal: record.fate === 'lost', stateDetail };
+}
+
+/** Short texts for the refusal reasons whose recorded names are unclear. The other names are shown unchanged. */
+const shortRefusalTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
+  'not the disk of that seat': 'the sender lost its disk',
+  'not for this disk': 'meant for another node or disk',
+};
+
+function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {
+  const stateDetail = shortRefusalTexts[record.reason] ?? record.reason;
+  return { state: 'refused', atMs: record.atMs, isFinal: true, stateDetail };
+}
+
+/** Returns the ballot that a promise, rejected or accepted message answers; null for other message types. */
+function answeredBallot(message: Message): Ballot | null {
+  if (message.type === 'promise' || message.type === 'rejected') return message.ballot;
+  return message.type === 'accepted' ? message.proposal.ballot : null;
+}
+
+// Finds messages of a replicated log that came too late to matter: replies to an old ballot, and duplicate replies to a
+// client.
+
+/** The latest ballot at which a replica was a candidate or leader. */
+type LeaderBallot = { readonly ballot: Ballot; readonly isOver: boolean };
+
+class LateLogMessages {
+  private readonly own = new Map<NodeId, LeaderBallot>();
+
+  /** Returns an independent copy. */
+  fork(): LateLogMessages {
+    return forkInto(new LateLogMessages(), this);
+  }
+
+  /** Tracks the node's own ballot. Call it after `lateMessageReason`, which needs the ballot from before the step. */
+  fold({ node, effects }: StepRecord): void {
+    for (const effect of effects) {
+      if (effect.type === 'scout') this.own.set(node, { ballot: effect.ballot, isOver: false });
+      if (effect.type === 'preempted' && nodeOfMemberId(effect.ballot.node) === node) {
+        this.own.set(node, { ballot: effect.ballot, isOver: true });
+      }
+    }
+  }
+
+  /** Returns the reason why the message came too late, or null if it may still matter. */
+  lateMessageReason({ node, effects }: StepRecord, message: Message, ballotText: BallotFormatter): string | null {
+    if (message.type === 'client-reply') {
+      return effects.some(({ type }) => type === 'respond') ? null : 'the request was already answered';
+    }
+    const ballot = answeredLogBallot(message);
+    const own = this.own.get(node);
+    if (ballot === null || own === undefined || nodeOfMemberId(ballot.node) !== node) return null;
+    const order = compareBallots(ballot, own.ballot);
+    if (order < 0) return `receiver is already at ${ballotText(own.ballot)}`;
+    return order === 0 && own.isOver ? `ballot ${ballotText(own.ballot)} was pre-empted` : null;
+  }
+}
+
+/** Returns the ballot that an acceptor's reply refers to, or null for other messages. */
+function answeredLogBallot(message: Message): Ballot | null {
+  const isAnswer =
+    message.type === 'slot-promise' ||
+    message.type === 'slot-accepted' ||
+    message.type === 'slot-rejected' ||
+    message.type === 'replica-status';
+  return isAnswer ? message.ballot : null;
+}

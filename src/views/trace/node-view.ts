@@ -1,0 +1,248 @@
+/**
+ * Types for the state of every node and of the cluster. Header and node table show this state. cluster-view.ts computes
+ * it.
+ */
+import type { Ballot, Decree, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
+import type { Protocol, Role } from '../../paxos/configuration.js';
+import type { Timer } from '../../paxos/effect.js';
+import type { PaceName } from '../../faults/pace.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import type { NodeFaults } from '../../schema/node-faults.js';
+import type { Preset } from '../../schema/preset.js';
+import type { LearnedValuesView } from './learned.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
+import type { LogSettings } from '../../paxos/log-settings.js';
+import type { Workload } from '../../paxos/workload.js';
+
+/**
+ * The state of a process. 'later' means that the node is planned to start later. 'unheard' means that the state is
+ * unknown: the node was started by hand, and does not report to the dashboard.
+ */
+export type ProcessState = 'later' | 'starting' | 'up' | 'paused' | 'stopped' | 'killed' | 'crashed' | 'unheard';
+
+export type NodeView = {
+  readonly node: NodeId;
+  /** The letter of the role, followed by the id. */
+  readonly label: string;
+  readonly roles: readonly Role[];
+  /** Whether the node has received its role or a START message in this incarnation. */
+  readonly hasAssignedRole: boolean;
+  /** The last ring-election token that the node sent in this incarnation, or null. */
+  readonly passedToken: NodeId | null;
+  readonly isLeader: boolean;
+  readonly processState: ProcessState;
+  readonly pid: number | null;
+  /** Number of starts so far. */
+  readonly incarnation: number;
+  readonly hasOriginalDisk: boolean;
+  /** The current ballot of the proposer. This field and the next ones are about the current decree. */
+  readonly ballot: Ballot | null;
+  /** The ballot's phase: 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another won), or empty. */
+  readonly ballotPhase: string;
+  readonly promisedBallot: Ballot | null;
+  readonly acceptedProposal: Proposal | null;
+  readonly decidedProposal: Proposal | null;
+  /**
+   * Number of messages that the node sent to other nodes, counted once for each receiver. `receivedMessages` counts the
+   * messages from other nodes.
+   */
+  readonly sentMessages: number;
+  readonly receivedMessages: number;
+  /** Number of messages to the node that were lost, including datagrams that it refused. */
+  readonly lostMessages: number;
+  readonly refusedDatagrams: number;
+  /** The loss ratio (0 to 1) set for this node, without network-wide loss. It is the higher of inbound and outbound. */
+  readonly lossRatio: number;
+  /** Says how the process ended; null while it runs. */
+  readonly exitReason: string | null;
+  /** The node's currently active faults. */
+  readonly nodeFaults: NodeFaults;
+  /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
+  readonly mustAbstain: boolean;
+  /**
+   * Set for log replicas, and for the proposers, acceptors and learners of an atomic broadcast; otherwise null. If it
+   * is not null, `ballot` is the ballot at which the node leads, campaigns or follows.
+   */
+  readonly replica: ReplicaView | null;
+  /** The state of a client of a replicated log; null for all other nodes. */
+  readonly client: LogClientView | null;
+  /** Set for a hosted program, and for a client that has sent it a request; otherwise null. */
+  readonly hostedNode: HostedNodeView | null;
+  /** Timers that the node has set. waits.ts decides which timers matter. */
+  readonly waits: readonly Wait[];
+};
+
+/** A timer that has not fired. */
+export type Wait = {
+  readonly timer: Timer;
+  /** The words before the remaining time, such as "retries in" for "retries in 6 s". */
+  readonly words: string;
+  readonly setAtMs: number;
+  /** The upper bound of the timer's random delay, before any slow-motion factor is applied. */
+  readonly maxMs: number;
+};
+
+export type HostedNodeView = {
+  /** Number of client requests to this node since the start of the run. A restart does not reset it. */
+  readonly requestCount: number;
+  readonly answeredCount: number;
+  /** The latest line that the program logged: any line on stderr, or a line on stdout that is not a message. */
+  readonly lastPrintedLine: string;
+  /** The node to which a client sent its latest request. */
+  readonly lastAskedNode: NodeId | null;
+};
+
+export type ClusterView = {
+  readonly preset: Preset | null;
+  /** Whether users start the nodes by hand, each in its own terminal. */
+  readonly isManuallyStarted: boolean;
+  /** The protocol of the run. It is 'decrees' until the run is known. */
+  readonly protocol: Protocol;
+  readonly clusterId: string;
+  readonly url: string | null;
+  readonly decree: Decree;
+  /** The nodes, in the order of their ids. */
+  readonly nodes: ReadonlyMap<NodeId, NodeView>;
+  readonly leader: NodeId | null;
+  readonly pace: PaceName;
+  readonly faultSettings: FaultSettings | null;
+  /** The loss ratio of the fault rules that affect all links, from 0 to 1. */
+  readonly lossRatio: number;
+  /** Number of running nodes. Paused nodes do not count. */
+  readonly upNodesCount: number;
+  /** The first known decision of the current decree. */
+  readonly chosenProposal: Proposal | null;
+  /**
+   * Number of live learners and clients that know the decision. `decisionReceiversCount` is the number of all live
+   * learners and clients.
+   */
+  readonly decidedNodesCount: number;
+  readonly decisionReceiversCount: number;
+  readonly lastRecordAtMs: number;
+  /** The state of the replicated log; null for clusters without one. */
+  readonly logView: LogClusterView | null;
+  /** The learned values of an atomic broadcast; null for other clusters. */
+  readonly learnedValues: LearnedValuesView | null;
+  /** The reason why the run has ended; null while it continues. */
+  readonly endReason: string | null;
+};
+
+export type MutableNode = { -readonly [field in keyof NodeView]: NodeView[field] };
+
+/** Whether the process exists, even if it is paused. */
+export const isAlive = (node: NodeView): boolean =>
+  node.processState === 'up' || node.processState === 'paused' || node.processState === 'starting';
+
+// Additional state of the replicas and clients of a log.
+
+export type ReplicaView = {
+  /** The role of the replica in the current ballot, as far as it knows. */
+  readonly state: 'idle' | 'scouting' | 'leading' | 'following';
+  /**
+   * The highest slot that the replica knows as decided. `lastAcceptedSlot` is the highest slot with an accepted value,
+   * and `lastAppliedSlot` is the highest executed slot. Each of them is null if there is no such slot.
+   */
+  readonly lastDecidedSlot: Slot | null;
+  readonly lastAcceptedSlot: Slot | null;
+  readonly lastAppliedSlot: Slot | null;
+  /** The acceptor has all decisions below this slot. Set only for acceptors of an atomic broadcast. */
+  readonly decidedBelow: Slot | null;
+  /** The acceptor has accepted nothing at or above this slot. Also set only in an atomic broadcast. */
+  readonly endSlot: Slot | null;
+  /** The number of the latest configuration that the replica knows. */
+  readonly configurationNumber: number | null;
+  /** The latest snapshot covers all slots below this one. */
+  readonly snapshotSlot: Slot | null;
+  /** Whether the replica fetches missing slots from other replicas. */
+  readonly isCatchingUp: boolean;
+  /** Nodes that must answer before the log can begin, or before this replica can join. */
+  readonly nodesBlockingStart: readonly NodeId[];
+  /** The id of the replica's disk; null until it is reported. */
+  readonly diskId: string | null;
+  /** The hash of all values that the replica has executed. */
+  readonly historyDigest: number | null;
+};
+
+export type LogClientView = {
+  /**
+   * Number of operations that the client has started in this incarnation. `answeredOperations` counts those with an
+   * answer.
+   */
+  readonly invokedOperations: number;
+  readonly answeredOperations: number;
+  readonly lastOperation: string;
+  readonly lastResult: string;
+  /** The workload of the client; null without one. */
+  readonly workload: Workload | null;
+};
+
+/** The state of the log as a whole. Each replica's own state is in its `NodeView`. */
+export type LogClusterView = {
+  readonly settings: LogSettings;
+  /** The highest ballot at which a node leads or led. */
+  readonly ballot: Ballot | null;
+  /** The highest slot that any node knows as decided. */
+  readonly lastDecidedSlot: Slot | null;
+  /** The latest known configurations, in the order of their numbers. */
+  readonly configurations: readonly MemberConfiguration[];
+};
+
+export const emptyReplicaView: ReplicaView = {
+  state: 'idle',
+  lastDecidedSlot: null,
+  lastAcceptedSlot: null,
+  lastAppliedSlot: null,
+  decidedBelow: null,
+  endSlot: null,
+  configurationNumber: null,
+  snapshotSlot: null,
+  isCatchingUp: false,
+  nodesBlockingStart: [],
+  diskId: null,
+  historyDigest: null,
+};
+
+export const emptyClientView: LogClientView = {
+  invokedOperations: 0,
+  answeredOperations: 0,
+  lastOperation: '',
+  lastResult: '',
+  workload: null,
+};
+
+/**
+ * Returns the configuration for the next slot to be decided. If all known configurations begin later, returns the
+ * oldest of them. The result is null if none is known.
+ */
+export function currentConfiguration({ lastDecidedSlot, configurations }: LogClusterView): MemberConfiguration | null {
+  const next = lastDecidedSlot === null ? 0 : lastDecidedSlot + 1;
+  return configurations.findLast(({ from }) => from <= next) ?? configurations[0] ?? null;
+}
+
+/** Returns the configurations that are known but apply only to later slots. */
+export function pendingConfigurations(log: LogClusterView): readonly MemberConfiguration[] {
+  const now = currentConfiguration(log);
+  return now === null ? [] : log.configurations.filter(({ number }) => number > now.number);
+}
+
+export type MembershipStatus = 'member' | 'joiner' | 'removed';
+
+/**
+ * Classifies a node as a current member, a former member ('removed') or a joining node. A member that lost its disk
+ * counts as a joining node.
+ */
+export function membershipStatusOf(node: NodeId, disk: string | null, log: LogClusterView): MembershipStatus {
+  const holds = ({ members }: MemberConfiguration): boolean =>
+    members.some((member) => member.node === node && (disk === null || member.disk === disk));
+  const now = currentConfiguration(log);
+  if (now === null) return log.settings.members.includes(node) ? 'member' : 'joiner';
+  if (holds(now)) return 'member';
+  return log.configurations.some((each) => each.number < now.number && holds(each)) ? 'removed' : 'joiner';
+}
+
+/** Returns the number of decided slots that the replica has not executed yet. */
+export function slotsBehind(replica: ReplicaView, log: LogClusterView): number {
+  return Math.max(0, (log.lastDecidedSlot ?? -1) - (replica.lastAppliedSlot ?? -1));
+}
+
+export const higherSlot = (one: Slot | null, other: Slot): Slot => (one === null || other > one ? other : one);

@@ -1,0 +1,192 @@
+/**
+ * The cost of a run of hosted programs: the number of messages between nodes, the time until clients received answers,
+ * and the time until every node showed a value. Exercises ask for these figures.
+ */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { HostedSettings } from '../../paxos/hosted.js';
+import type { RunCost, TimeDistribution } from '../../schema/run-cost.js';
+import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import { LatencyHistogram } from './latency-histogram.js';
+import { formatQuantity, formatThousands } from '../words/words.js';
+import { askedProgram } from './step.js';
+import { forkInto } from './fork.js';
+
+/**
+ * The JSON fields that carry values in each workload. `added` is the field of a request that adds a value. `read` is
+ * the field of a reply that lists all values.
+ */
+const valueFields: {
+  readonly [Name in HostedSettings['workload']]?: { readonly added: string; readonly read: string };
+} = {
+  broadcast: { added: 'message', read: 'messages' },
+  'g-set': { added: 'element', read: 'value' },
+};
+
+/** Keeps the error of measured times below 1 %. Users compare these times with a limit, so they must be precise. */
+const subBucketBits = 7;
+
+class TimeSamples {
+  private histogram = new LatencyHistogram(subBucketBits);
+  private maxMs = 0;
+
+  record(ms: number): void {
+    this.histogram.record(ms * 1_000);
+    this.maxMs = Math.max(this.maxMs, ms);
+  }
+
+  distribution(): TimeDistribution | null {
+    const maxMs = Math.round(this.maxMs * 10) / 10;
+    const at = (percent: number): number =>
+      Math.min(maxMs, Math.round((this.histogram.percentile(percent) ?? 0) / 100) / 10);
+    if (this.histogram.total === 0) return null;
+    return { medianMs: at(50), p95Ms: at(95), p99Ms: at(99), maxMs };
+  }
+
+  fork(): TimeSamples {
+    return forkInto(new TimeSamples(), this);
+  }
+}
+
+/** An acknowledged value that was missing in the latest read from at least one node. */
+type SpreadingValue = {
+  readonly acknowledgedAtMs: number;
+  /** The start time of the latest read that did not return the value. */
+  lackedAtMs: number;
+  readonly shownBy: Set<NodeId>;
+};
+
+/**
+ * Whether the record shows a fault that puts the hosted programs to the test. Every run ends by killing all programs,
+ * so a kill alone does not count. The restart after a kill counts instead.
+ */
+export const isFault = (record: TraceRecord): boolean =>
+  (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||
+  (record.kind === 'process' &&
+    (record.event.type === 'paused' || (record.event.type === 'spawned' && record.subjectIncarnation > 1)));
+
+export class RunCostFold {
+  /** Whether there were any faults. A program that passes a run without faults may still be wrong. */
+  hadFaults = false;
+  private settings: HostedSettings | null = null;
+  /** The nodes and services that receive requests. */
+  private servers: ReadonlySet<NodeId> = new Set();
+  private messageCount = 0;
+  private requestCount = 0;
+  /** Whether the workload's closing reads (`"final":true`) have begun. Later traffic is left out of the cost. */
+  private isOver = false;
+  private answerTimes = new TimeSamples();
+  private spreadTimes = new TimeSamples();
+  /** The pending request of each client. A client has at most one. */
+  private pending = new Map<
+    NodeId,
+    { readonly atMs: number; readonly node: NodeId | null; readonly request: string }
+  >();
+  private spreading = new Map<string, SpreadingValue>();
+
+  fold(record: TraceRecord): void {
+    this.hadFaults ||= isFault(record);
+    if (record.kind === 'run') {
+      const { guests = null } = record.preset.configuration;
+      this.settings = guests;
+      this.servers = new Set([...(guests?.nodes ?? []), ...(guests?.services ?? [])]);
+    }
+    if (record.kind === 'step' && this.settings !== null) this.#step(record, this.settings);
+  }
+
+  /** Returns the cost. Returns null before the first answer, and for runs without hosted programs. */
+  cost(): RunCost | null {
+    const answers = this.answerTimes.distribution();
+    if (answers === null) return null;
+    const messagesPerRequest = Math.round((10 * this.messageCount) / Math.max(1, this.requestCount)) / 10;
+    return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
+  }
+
+  /** Number of acknowledged values that some node's reads do not show yet. The times in `cost` omit them. */
+  get spreadingCount(): number {
+    return this.spreading.size;
+  }
+
+  fork(): RunCostFold {
+    const fork = forkInto(new RunCostFold(), this);
+    for (const [value, each] of this.spreading) fork.spreading.set(value, { ...each, shownBy: new Set(each.shownBy) });
+    return fork;
+  }
+
+  #step({ node, atMs, input, effects }: StepRecord, settings: HostedSettings): void {
+    for (const effect of effects) {
+      if (effect.type === 'send' && this.servers.has(node) && !this.isOver)
+        for (const to of effect.to) if (this.servers.has(to)) this.messageCount++;
+      if (effect.type === 'invoke') {
+        this.isOver ||= effect.operation.includes('"final":true');
+        if (!this.isOver) this.requestCount++;
+        this.pending.set(node, { atMs, node: askedProgram({ effects }), request: effect.operation });
+      }
+      if (effect.type !== 'respond' || input.type !== 'message') continue;
+      const asked = this.pending.get(node);
+      if (asked === undefined) continue;
+      if (!this.isOver) this.answerTimes.record(atMs - asked.atMs);
+      const fields = valueFields[settings.workload];
+      if (fields === undefined || asked.node === null) continue;
+      const { [fields.added]: added } = parseObject(asked.request);
+      const { type, [fields.read]: values } = parseObject(effect.result);
+      if (type === 'error') continue;
+      if (added !== undefined)
+        this.spreading.set(JSON.stringify(added), { acknowledgedAtMs: atMs, lackedAtMs: atMs, shownBy: new Set() });
+      else if (Array.isArray(values)) this.#read(asked.node, asked.atMs, values, settings.nodes.length);
+    }
+  }
+
+  #read(node: NodeId, askedAtMs: number, values: readonly unknown[], nodeCount: number): void {
+    if (this.spreading.size === 0) return;
+    const shown = new Set(values.map((value) => JSON.stringify(value)));
+    for (const [value, each] of this.spreading) {
+      if (!shown.has(value)) {
+        each.shownBy.delete(node);
+        each.lackedAtMs = Math.max(each.lackedAtMs, askedAtMs);
+        continue;
+      }
+      each.shownBy.add(node);
+      if (each.shownBy.size < nodeCount) continue;
+      this.spreadTimes.record(each.lackedAtMs - each.acknowledgedAtMs);
+      this.spreading.delete(value);
+    }
+  }
+}
+
+function parseObject(text: string): { readonly [name: string]: unknown } {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return {}; // This happens only if the recording was edited by hand.
+  }
+}
+
+const titleWidth = 28;
+const columnWidth = 11;
+
+/** Formats the cost as a table of times. `missingCount` is the number of values that never reached all nodes. */
+export function runCostLines(
+  { messagesPerRequest, answers, shownByAll }: RunCost,
+  missingCount: number,
+): readonly string[] {
+  const row = (title: string, cells: readonly string[]): string =>
+    `${title.padEnd(titleWidth)}${cells.map((cell) => cell.padStart(columnWidth)).join('')}`;
+  const times = ({ medianMs, p95Ms, p99Ms, maxMs }: TimeDistribution): readonly string[] =>
+    [medianMs, p95Ms, p99Ms, maxMs].map((ms) => `${formatThousands(ms < 10 ? ms : Math.round(ms))} ms`);
+  return [
+    row('', ['median', '95 %', '99 %', 'longest']),
+    row('until the answer', times(answers)),
+    ...(shownByAll === null ? [] : [row('until all nodes see a write', times(shownByAll))]),
+    ...(missingCount === 0
+      ? []
+      : [`  not counted: ${formatQuantity(missingCount, 'value')} that never reached all nodes`]),
+    `messages between nodes per request: ${messagesPerRequest}`,
+  ];
+}
+
+/** Describes the cost in one sentence, with the median and longest times. */
+export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
+  const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
+  const spread = shownByAll === null ? '' : `; a new value was visible on all nodes after ${time(shownByAll)}`;
+  return `answers took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
+}

@@ -1,0 +1,299 @@
+/**
+ * Computes the slots of a replicated log from its trace. For each slot, it tracks the proposals (ballot and acceptors),
+ * the decision, and the replicas that executed it. Only the latest slots are kept.
+ */
+import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
+import { isSingleDecreeRecord, type LogRecord } from '../../paxos/effect.js';
+import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
+import { digestOfText } from '../../paxos/digest.js';
+import { protocolEventOf } from '../../schema/facts.js';
+import type { ProtocolEventsRecord, ProtocolEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { keepNewest } from '../../paxos/update.js';
+import { forkInto } from './fork.js';
+
+/** The value that was proposed for a slot in one ballot. */
+export type SlotProposal = {
+  readonly ballot: Ballot;
+  /** The text of the batch; null if only its digest was reported. */
+  readonly value: string | null;
+  readonly digest: number;
+  /**
+   * The ballot from which the leader had to adopt the value. Null if the leader was free to choose the value, or if the
+   * ballot is unknown.
+   */
+  readonly adoptedFrom: Ballot | null;
+  /** Acceptors that have persisted the proposal, in the order of their ids. */
+  readonly acceptedBy: readonly NodeId[];
+};
+
+export type SlotView = {
+  readonly slot: Slot;
+  /** The proposals in the order of their ballots. Only the latest are kept. */
+  readonly proposals: readonly SlotProposal[];
+  /** The decision; null until one is reported. `ballot` is null if the report does not contain it. */
+  readonly decision: {
+    readonly ballot: Ballot | null;
+    readonly value: string | null;
+    readonly digest: number;
+    readonly atMs: number;
+  } | null;
+  /** Replicas that have executed the slot, in the order of their ids. */
+  readonly appliedBy: readonly NodeId[];
+  /** Replicas with a snapshot whose last slot is this one. */
+  readonly nodesWithSnapshot: readonly NodeId[];
+  /** The configuration that takes effect at this slot; null if there is none. */
+  readonly configuration: MemberConfiguration | null;
+  readonly firstSeenAtMs: number;
+};
+
+export type SlotsView = {
+  /** The lowest slot that is kept. Lower slots were dropped or never reported. */
+  readonly firstSlot: Slot;
+  /** The highest slot with a proposal or decision; null if there is none. */
+  readonly lastSlot: Slot | null;
+  readonly droppedSlots: number;
+  /** Returns the slot, or null if nothing is known about it. An unknown slot below a known one is a hole in the log. */
+  slotAt(slot: number): SlotView | null;
+  /** Returns the client that opened this session, or null. */
+  clientOf(session: number): NodeId | null;
+};
+
+export type UpdatableSlotsView = SlotsView & {
+  readonly keptSlots: readonly SlotView[];
+  fold(record: TraceRecord): void;
+  /** Returns an independent copy. If `views` is given, the copy contains these slots in place of the current ones. */
+  fork(views?: readonly SlotView[]): UpdatableSlotsView;
+};
+
+/** Number of proposals that are kept for a slot. A slot rarely has more. */
+const proposalsMax = 4;
+
+export function createSlotsView(slotsMax: number): UpdatableSlotsView {
+  return new SlotsFold(slotsMax);
+}
+
+class SlotsFold implements UpdatableSlotsView {
+  /** The kept slots. Entries are replaced and never changed, so that forks can share them. */
+  private slots = new Map<number, SlotView>();
+  private sessions = new ClientSessions();
+  private first = 0;
+  private last = -1;
+  droppedSlots = 0;
+
+  constructor(private readonly slotsMax: number) {}
+
+  get firstSlot(): Slot {
+    return decreeNumber(this.first);
+  }
+
+  get lastSlot(): Slot | null {
+    return this.last < 0 ? null : decreeNumber(this.last);
+  }
+
+  slotAt(slot: number): SlotView | null {
+    return this.slots.get(slot) ?? null;
+  }
+
+  clientOf(session: number): NodeId | null {
+    return this.sessions.clientOf(session);
+  }
+
+  get keptSlots(): readonly SlotView[] {
+    return [...this.slots.values()];
+  }
+
+  fork(views: readonly SlotView[] = this.keptSlots): UpdatableSlotsView {
+    const fork = forkInto(new SlotsFold(this.slotsMax), this);
+    fork.slots = new Map(views.map((view) => [view.slot, view]));
+    return fork;
+  }
+
+  fold(record: TraceRecord): void {
+    if (record.kind === 'step') this.#foldStep(record);
+    if (record.kind === 'facts') this.#foldProtocolEvents(record);
+  }
+
+  #foldStep(record: StepRecord): void {
+    const { node, effects, atMs } = record;
+    this.sessions.fold(record);
+    for (const effect of effects) {
+      if (effect.type === 'persist') {
+        if (!isSingleDecreeRecord(effect.record)) this.#foldPersist(node, effect.record, atMs);
+      } else if (effect.type === 'propose') {
+        const { decree, proposal, adoptedFrom } = effect;
+        this.#propose(decree, { ...proposal, digest: digestOfText(proposal.value), adoptedFrom }, null, atMs);
+      } else if (effect.type === 'decide') {
+        this.#decide(effect.decree, effect.proposal, digestOfText(effect.proposal.value), atMs);
+      } else {
+        const event = protocolEventOf(effect);
+        if (event !== null) this.#foldFact(node, event, atMs);
+      }
+    }
+  }
+
+  #foldPersist(node: NodeId, record: LogRecord, atMs: number): void {
+    if (record.type === 'checkpoint') for (const each of record.records) this.#foldPersist(node, each, atMs);
+    if (record.type !== 'log-accepted') return;
+    const { ballot, first, values } = record;
+    for (const [index, value] of values.entries()) {
+      this.#propose(first + index, { ballot, value, digest: digestOfText(value), adoptedFrom: null }, node, atMs);
+    }
+  }
+
+  #foldProtocolEvents({ node, facts, atMs }: ProtocolEventsRecord): void {
+    for (const fact of facts) this.#foldFact(node, fact, atMs);
+  }
+
+  #foldFact(node: NodeId, fact: ProtocolEvent, atMs: number): void {
+    switch (fact.type) {
+      case 'proposed':
+      case 'accepted':
+        for (const [index, digest] of fact.digests.entries()) {
+          const proposal = { ballot: fact.ballot, value: null, digest, adoptedFrom: null };
+          this.#propose(fact.first + index, proposal, fact.type === 'accepted' ? node : null, atMs);
+        }
+        break;
+      case 'applied':
+        this.#apply(node, fact.slot, fact.digest, atMs);
+        break;
+      case 'snapshot':
+        this.#snapshot(node, fact.slot, atMs);
+        break;
+      case 'configured':
+        this.#configure(fact.configuration, atMs);
+        break;
+    }
+  }
+
+  #propose(slot: number, told: Omit<SlotProposal, 'acceptedBy'>, by: NodeId | null, atMs: number): void {
+    this.#updateSlot(slot, atMs, (view) => {
+      const known = view.proposals.find(({ ballot }) => compareBallots(ballot, told.ballot) === 0);
+      const proposal: SlotProposal = {
+        ...told,
+        value: told.value ?? known?.value ?? null,
+        adoptedFrom: told.adoptedFrom ?? known?.adoptedFrom ?? null,
+        acceptedBy: by === null ? (known?.acceptedBy ?? []) : addNode(known?.acceptedBy ?? [], by),
+      };
+      const others = view.proposals.filter((each) => each !== known);
+      const proposals = [...others, proposal].sort((a, b) => compareBallots(a.ballot, b.ballot)).slice(-proposalsMax);
+      return { ...view, proposals };
+    });
+  }
+
+  #decide(
+    slot: number,
+    { ballot, value }: { readonly ballot: Ballot; readonly value: string },
+    digest: number,
+    atMs: number,
+  ): void {
+    this.#updateSlot(slot, atMs, (view) => {
+      if (view.decision !== null && view.decision.ballot !== null) return view;
+      return { ...view, decision: { ballot, value, digest, atMs: view.decision?.atMs ?? atMs } };
+    });
+  }
+
+  /** Records that a replica has executed the slot. This also means that the slot is decided. */
+  #apply(node: NodeId, slot: number, digest: number, atMs: number): void {
+    this.#updateSlot(slot, atMs, (view) => {
+      const appliedBy = addNode(view.appliedBy, node);
+      return { ...view, appliedBy, decision: view.decision ?? { ballot: null, value: null, digest, atMs } };
+    });
+  }
+
+  #snapshot(node: NodeId, slot: number, atMs: number): void {
+    if (slot === 0) return;
+    // A trace may begin in the middle of the replicated log. The slots below the snapshot are then missing from the
+    // trace. They are decided, so they must not be shown as holes.
+    if (this.last < 0) this.first = Math.max(this.first, slot - 1);
+    this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
+  }
+
+  #configure(configuration: MemberConfiguration, atMs: number): void {
+    if (configuration.number === 0) return; // The first configuration is not a change.
+    this.#updateSlot(configuration.from, atMs, (view) => ({ ...view, configuration }));
+  }
+
+  #updateSlot(slot: number, atMs: number, change: (view: SlotView) => SlotView): void {
+    if (slot < this.first) return; // The slot was dropped before.
+    const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
+    const changed = change(known);
+    this.slots.set(slot, changed);
+    // Only a proposal or a decision moves `last` forward. A new configuration does not, since it is announced long
+    // before the slot at which it takes effect.
+    const isOpen = changed.proposals.length > 0 || changed.decision !== null;
+    if (slot > this.last && isOpen) this.last = slot;
+    if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();
+  }
+
+  /** Drops the lowest slots, many at a time. */
+  #dropOldest(): void {
+    const first = this.last - this.slotsMax + 1;
+    for (const slot of this.slots.keys()) {
+      if (slot < first && this.slots.delete(slot)) this.droppedSlots++;
+    }
+    this.first = first;
+  }
+}
+
+const emptySlotView = (slot: Slot, atMs: number): SlotView => ({
+  slot,
+  proposals: [],
+  decision: null,
+  appliedBy: [],
+  nodesWithSnapshot: [],
+  configuration: null,
+  firstSeenAtMs: atMs,
+});
+
+function addNode(nodes: readonly NodeId[], node: NodeId): readonly NodeId[] {
+  return nodes.includes(node) ? nodes : [...nodes, node].sort((a, b) => a - b);
+}
+
+/** Returns the decided proposal of the slot, or else the one with the highest ballot. */
+export function currentProposal({ proposals, decision }: SlotView): SlotProposal | null {
+  if (decision === null) return proposals.at(-1) ?? null;
+  const same = proposals.filter(({ digest }) => digest === decision.digest);
+  const found =
+    decision.ballot === null
+      ? same.at(-1)
+      : same.find(({ ballot }) => decision.ballot !== null && compareBallots(ballot, decision.ballot) === 0);
+  const { ballot, value, digest } = decision;
+  if (found !== undefined) return { ...found, value: found.value ?? value };
+  return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, acceptedBy: [] };
+}
+
+/** Returns the leader of a ballot. The ballot contains the leader's member id. */
+export const leaderOfBallot = (ballot: Ballot): NodeId => nodeOfMemberId(ballot.node);
+
+// Finds the client that sent a command. A client chooses a new session number at each start, and its commands contain
+// this number.
+
+/** Number of sessions that are remembered. The oldest are dropped, since clients may start again and again. */
+const sessionsMax = 1_000;
+
+export class ClientSessions {
+  private readonly clients = new Map<number, NodeId>();
+
+  fork(): ClientSessions {
+    return forkInto(new ClientSessions(), this);
+  }
+
+  fold({ node, input, effects }: StepRecord): void {
+    if (input.type === 'message') {
+      const { message, from } = input;
+      if (message.type === 'client-request' || message.type === 'read' || message.type === 'submit')
+        this.#recordSession(message.session, from);
+    }
+    for (const effect of effects) if (effect.type === 'invoke') this.#recordSession(effect.session, node);
+  }
+
+  clientOf(session: number): NodeId | null {
+    return this.clients.get(session) ?? null;
+  }
+
+  #recordSession(session: number, client: NodeId): void {
+    if (this.clients.has(session)) return;
+    this.clients.set(session, client);
+    keepNewest(this.clients, sessionsMax);
+  }
+}

@@ -1,0 +1,244 @@
+/** Computes per-second statistics from the trace: answered operations, decided slots and latency. */
+import type { NodeId } from '../../paxos/ballot.js';
+import type { RunCost } from '../../schema/run-cost.js';
+import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { getOrAdd, keepNewest } from '../../paxos/update.js';
+import { LatencyHistogram } from './latency-histogram.js';
+import { RunCostFold } from './run-cost.js';
+import { forkInto } from './fork.js';
+
+/** One second of a run. */
+type TrafficSecond = {
+  readonly second: number;
+  readonly answered: number;
+  readonly decidedSlots: number;
+  /** The median latency in microseconds; null if nothing was answered. */
+  readonly p50Us: number | null;
+  readonly p99Us: number | null;
+};
+
+export type TrafficView = {
+  /**
+   * Number of operations that clients have started since the run began. `answeredOperations` counts those with an
+   * answer.
+   */
+  readonly invokedOperations: number;
+  readonly answeredOperations: number;
+  /** Number of pending operations of live clients. */
+  readonly outstandingOperations: number;
+  /**
+   * Returns the last `count` complete seconds before `atMs`, the oldest first. Seconds without traffic are included.
+   */
+  lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
+  /** Returns the average of the latest seconds, including the current one. */
+  currentTraffic(atMs: number): CurrentTraffic;
+  /** Returns the message count and response times if the nodes are users' own programs; else null. */
+  cost(): RunCost | null;
+  /** False if a run of hosted programs has had no fault so far. Other runs do not track faults, and report true. */
+  readonly hadFaults: boolean;
+};
+
+type CurrentTraffic = {
+  readonly operationsPerSecond: number;
+  readonly slotsPerSecond: number;
+  readonly p50Us: number | null;
+  readonly p99Us: number | null;
+};
+
+export type UpdatableTrafficView = TrafficView & {
+  fold(record: TraceRecord): void;
+  /** Returns an independent copy. */
+  fork(): UpdatableTrafficView;
+};
+
+const keptSecondsMax = 120;
+/** Latency histograms are kept for this many recent seconds. Older seconds keep only their percentiles. */
+const latencyRetentionSeconds = 5;
+/** Limit for the pending operations. Above this limit, the oldest operations are dropped. */
+const openOperationsMax = 50_000;
+
+type MutableSecond = {
+  answered: number;
+  decidedSlots: number;
+  latencies: LatencyHistogram | null;
+  p50Us: number | null;
+  p99Us: number | null;
+};
+
+type ClientTotals = { readonly incarnation: number; readonly invoked: number; readonly answered: number };
+
+export function createTrafficView(): UpdatableTrafficView {
+  return new TrafficFold();
+}
+
+class TrafficFold implements UpdatableTrafficView {
+  invokedOperations = 0;
+  answeredOperations = 0;
+  /** One bucket of statistics per second, oldest first. */
+  private readonly seconds = new Map<number, MutableSecond>();
+  /** Start times of pending operations, by client and sequence number. */
+  private readonly open = new Map<NodeId, Map<number, number>>();
+  /** The latest operation counts of each client. Clients report counts if the trace level is not `steps`. */
+  private readonly totals = new Map<NodeId, ClientTotals>();
+  private topSlot = -1;
+  private newest = 0;
+  /** The cost of a run of hosted programs; null for other runs. */
+  private costFold: RunCostFold | null = null;
+
+  get outstandingOperations(): number {
+    let count = 0;
+    for (const open of this.open.values()) count += open.size;
+    for (const { invoked, answered } of this.totals.values()) count += invoked - answered;
+    return count;
+  }
+
+  fork(): UpdatableTrafficView {
+    const fork = forkInto(new TrafficFold(), this);
+    for (const [second, each] of this.seconds)
+      fork.seconds.set(second, { ...each, latencies: each.latencies?.fork() ?? null });
+    return fork;
+  }
+
+  get hadFaults(): boolean {
+    return this.costFold?.hadFaults ?? true;
+  }
+
+  cost(): RunCost | null {
+    return this.costFold?.cost() ?? null;
+  }
+
+  fold(record: TraceRecord): void {
+    if (record.kind === 'run' && record.preset.configuration.guests !== undefined) this.costFold = new RunCostFold();
+    this.costFold?.fold(record);
+    if (record.kind === 'step') this.#foldStep(record);
+    if (record.kind === 'process' && record.event.type === 'exited') this.#forget(record.subject);
+    if (record.kind === 'counts') this.#foldCounts(record);
+    if (record.kind !== 'facts') return;
+    for (const fact of record.facts) if (fact.type === 'applied') this.#decide(fact.slot, record.atMs);
+  }
+
+  #forget(node: NodeId): void {
+    this.open.delete(node);
+    this.totals.delete(node);
+  }
+
+  #foldStep({ node, input, effects, atMs }: StepRecord): void {
+    if (input.type === 'boot') this.#forget(node);
+    for (const effect of effects) {
+      if (effect.type === 'invoke') this.#invoke(node, effect.sequence, atMs);
+      else if (effect.type === 'respond') this.#respond(node, effect.sequence, atMs);
+      else if (effect.type === 'applied') this.#decide(effect.decree, atMs);
+    }
+  }
+
+  /**
+   * Processes a client's counts. If the trace level is not `steps`, clients report counts instead of steps. The counts
+   * are totals since the client's last start.
+   */
+  #foldCounts({ node, incarnation, invoked, answered, latencies, atMs }: ActivityCountsRecord): void {
+    const known = this.totals.get(node);
+    const before = known?.incarnation === incarnation ? known : { invoked: 0, answered: 0 };
+    this.totals.set(node, { incarnation, invoked, answered });
+    if (invoked === before.invoked && answered === before.answered) return;
+    this.invokedOperations += Math.max(0, invoked - before.invoked);
+    this.answeredOperations += Math.max(0, answered - before.answered);
+    const second = this.#secondAt(atMs);
+    second.answered += Math.max(0, answered - before.answered);
+    for (const { us, count } of latencies) second.latencies?.record(us, count);
+  }
+
+  #invoke(client: NodeId, sequence: number, atMs: number): void {
+    this.invokedOperations++;
+    const open = getOrAdd(this.open, client, () => new Map());
+    open.set(sequence, atMs);
+    keepNewest(open, openOperationsMax);
+  }
+
+  #respond(client: NodeId, sequence: number, atMs: number): void {
+    this.answeredOperations++;
+    const second = this.#secondAt(atMs);
+    second.answered++;
+    const open = this.open.get(client);
+    const sinceMs = open?.get(sequence);
+    if (open === undefined || sinceMs === undefined) return;
+    open.delete(sequence);
+    second.latencies?.record((atMs - sinceMs) * 1_000);
+  }
+
+  /** Counts a decided slot when the first replica executes it. */
+  #decide(slot: number, atMs: number): void {
+    if (slot <= this.topSlot) return;
+    this.topSlot = slot;
+    this.#secondAt(atMs).decidedSlots++;
+  }
+
+  #secondAt(atMs: number): MutableSecond {
+    const at = Math.floor(atMs / 1_000);
+    const known = this.seconds.get(at);
+    if (known !== undefined) return known;
+    const fresh: MutableSecond = {
+      answered: 0,
+      decidedSlots: 0,
+      latencies: new LatencyHistogram(),
+      p50Us: null,
+      p99Us: null,
+    };
+    this.seconds.set(at, fresh);
+    this.newest = Math.max(this.newest, at);
+    for (const [second, each] of this.seconds) {
+      if (second <= this.newest - keptSecondsMax) this.seconds.delete(second);
+      else if (second < this.newest - latencyRetentionSeconds && each.latencies !== null) finishSecond(each);
+    }
+    return fresh;
+  }
+
+  lastSeconds(atMs: number, count: number): readonly TrafficSecond[] {
+    const now = Math.floor(atMs / 1_000);
+    const seconds: TrafficSecond[] = [];
+    for (let second = Math.max(0, now - count); second < now; second++) {
+      const each = this.seconds.get(second);
+      seconds.push({
+        second,
+        answered: each?.answered ?? 0,
+        decidedSlots: each?.decidedSlots ?? 0,
+        p50Us: percentileOfSecond(each, 50),
+        p99Us: percentileOfSecond(each, 99),
+      });
+    }
+    return seconds;
+  }
+
+  currentTraffic(atMs: number): CurrentTraffic {
+    const now = Math.floor(atMs / 1_000);
+    const from = Math.max(0, now - latencyRetentionSeconds + 1);
+    const all = new LatencyHistogram();
+    let [answered, slots] = [0, 0];
+    for (let second = from; second <= now; second++) {
+      const each = this.seconds.get(second);
+      if (each === undefined) continue;
+      answered += each.answered;
+      slots += each.decidedSlots;
+      if (each.latencies !== null) all.merge(each.latencies);
+    }
+    // The current second is not over yet, so the rates are computed from the exact time span.
+    const spanMs = Math.max(250, atMs - from * 1_000);
+    return {
+      operationsPerSecond: (answered * 1_000) / spanMs,
+      slotsPerSecond: (slots * 1_000) / spanMs,
+      p50Us: all.percentile(50),
+      p99Us: all.percentile(99),
+    };
+  }
+}
+
+function finishSecond(second: MutableSecond): void {
+  second.p50Us = percentileOfSecond(second, 50);
+  second.p99Us = percentileOfSecond(second, 99);
+  second.latencies = null;
+}
+
+function percentileOfSecond(second: MutableSecond | undefined, percent: 50 | 99): number | null {
+  if (second === undefined) return null;
+  if (second.latencies !== null) return second.latencies.percentile(percent);
+  return percent === 50 ? second.p50Us : second.p99Us;
+}

@@ -1,0 +1,93 @@
+/** The operations of each app of a replicated log, for help texts and completion. */
+import type { AppName } from '../../paxos/app.js';
+import { parseMembershipChange, withNodeNumbers } from '../../paxos/log/membership/membership.js';
+
+type CommandUsage = { readonly syntax: string; readonly description: string };
+
+/** Arguments are in capitals. For KEY and ACCOUNT, the completion offers names that the user has typed before. */
+export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] } = {
+  kv: [
+    { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
+    { syntax: 'get KEY', description: 'reads the value of KEY' },
+    { syntax: 'delete KEY', description: 'removes KEY' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; type (none) for a missing key' },
+    { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
+  ],
+  chat: [
+    { syntax: 'say TEXT', description: 'sends a message (as does any line that is not a command)' },
+    { syntax: 'history COUNT', description: 'shows the latest messages (default: 10)' },
+  ],
+  bank: [
+    { syntax: 'open ACCOUNT', description: 'opens an empty account' },
+    { syntax: 'balance ACCOUNT', description: 'shows how much money the account has' },
+    { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from the bank's own account, "vault"` },
+    { syntax: 'withdraw ACCOUNT AMOUNT', description: `moves money to the bank's own account, "vault"` },
+    { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
+    { syntax: 'total', description: 'adds up all money in the bank; this sum never changes' },
+  ],
+  register: [
+    { syntax: 'read', description: 'reads the value' },
+    { syntax: 'write VALUE', description: 'sets the value' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; type (none) for an empty register' },
+  ],
+  custom: [],
+};
+
+/** Whether the operation is a chat client's poll for new messages. The client sends such polls by itself. */
+export const isChatPoll = (operation: string): boolean => /^messages(?: after \d{1,9})?$/.test(operation);
+
+const nameArguments = new Set(['KEY', 'ACCOUNT', 'FROM', 'TO']);
+
+/** Returns the keys or accounts that the operation names. */
+export function namesInOperation(app: AppName, operation: string): string[] {
+  const words = operation.trim().split(/ +/);
+  const form = usageByApp[app].find((usage) => usage.syntax.split(' ')[0] === words[0])?.syntax.split(' ') ?? [];
+  return words.filter((word, place) => nameArguments.has(form[place] ?? '') && /^[^\s"(]+$/.test(word));
+}
+
+/** Returns the possible completions, and the last word of the line. A completion replaces this word. */
+export function completeOperation(app: AppName, names: Iterable<string>, line: string): [string[], string] {
+  const words = line.trimStart().split(/ +/);
+  const last = words.at(-1) ?? '';
+  const place = words.length - 1;
+  if (place === 0) {
+    const verbs = usageByApp[app].map(({ syntax }) => syntax.split(' ')[0] ?? '');
+    return [verbs.filter((verb) => verb.startsWith(last)).map((verb) => `${verb} `), last];
+  }
+  const form = usageByApp[app].find((usage) => usage.syntax.split(' ')[0] === words[0])?.syntax.split(' ') ?? [];
+  if (!nameArguments.has(form[place] ?? '')) return [[], last];
+  const found = [...names].filter((name) => name.startsWith(last)).sort();
+  return [found.map((name) => (place + 1 < form.length ? `${name} ` : name)), last];
+}
+
+// Lines typed in a chat. Commands begin with a slash, and everything else is a chat message. A few commands also work
+// without the slash, since nobody would send them as a message: `history 5`, `members add 3`.
+
+/** The commands of a chat client besides /help and /quit. */
+export const chatCommands: readonly CommandUsage[] = [
+  { syntax: '/history COUNT', description: 'shows the latest messages (default: 10)' },
+  { syntax: '/members ...', description: 'changes who votes, as in: /members remove 2' },
+  { syntax: '/say TEXT', description: 'sends TEXT as a message, even if it looks like a command' },
+];
+
+/** Returns completions for a line that begins with a slash. */
+export const completeChatCommand = (line: string): [string[], string] => [
+  line.startsWith('/')
+    ? ['/history ', '/members ', '/say ', '/help', '/quit'].filter((command) => command.startsWith(line))
+    : [],
+  line,
+];
+
+type ChatLine = { readonly type: 'text' | 'operation'; readonly text: string };
+
+const historyCommandPattern = /^history(?: +[1-9]\d{0,5})? *$/;
+
+export function parseChatLine(line: string): ChatLine {
+  const [, mark, command = '', rest = ''] = /^\s*(\/?)(\w+)(?:\s+(.*))?$/s.exec(line) ?? [];
+  if (mark === '/' && command === 'say') return { type: 'text', text: rest };
+  const operation = `${command} ${rest}`.trim();
+  const isChange = command === 'members' && (mark === '/' || parseMembershipChange(withNodeNumbers(operation)).ok);
+  return isChange || historyCommandPattern.test(operation)
+    ? { type: 'operation', text: operation }
+    : { type: 'text', text: line };
+}

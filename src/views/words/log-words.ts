@@ -1,0 +1,250 @@
+/** Short descriptions of the timers, disk records and effects of a replicated log. */
+import type { BallotFormatter, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
+import {
+  type Effect,
+  type LogEffect,
+  type LogRecord,
+  type LogTimer,
+  type Timer,
+  unreachable,
+} from '../../paxos/effect.js';
+import { type Command, commandsOf, noOp } from '../../paxos/command.js';
+import { nodeOfMemberId } from '../../paxos/members.js';
+import type { Workload } from '../../paxos/workload.js';
+import { plainResult } from './recorded-words.js';
+import { formatQuantity, formatList } from './words.js';
+
+/** Maximum length of a displayed operation. The load generator pads its operations, so they are often longer. */
+const shownOperationLengthMax = 40;
+const shownCommandsMax = 3;
+
+/** Returns the operations of a batch, or "no-op". */
+export const batchWords = (batch: string): string => formatBatch(batch, ({ operation }) => shortOperation(operation));
+
+/** Formats a batch. Only its first few commands are shown, each formatted by `word`. */
+export function formatBatch(batch: string, word: (command: Command) => string): string {
+  if (batch === noOp) return 'no-op';
+  const commands = commandsOf(batch);
+  if (commands === null) return 'an invalid batch';
+  const shown = commands.slice(0, shownCommandsMax).map(word).join(', ');
+  const more = commands.length - shownCommandsMax;
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}
+
+/** Shortens an operation: removes padding, shortens disk ids, and truncates the result if it is still too long. */
+export function shortOperation(operation: string): string {
+  const bare = operation.replace(/[. ]{4,}$/, '…').replace(/:([0-9a-f]{4})[0-9a-f]{12}\b/g, ':$1…');
+  return bare.length <= shownOperationLengthMax ? bare : `${bare.slice(0, shownOperationLengthMax - 1)}…`;
+}
+
+/** Shortens a result. Refusals are not cut, since their end says what to do. */
+export const resultWords = (result: string): string =>
+  result.startsWith('not done: ') ? result : shortOperation(result);
+
+/** Returns a text such as "2.2 = put b 2 in slot 1". */
+export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
+  `${ballotText(ballot)} = ${batchWords(value)} in slot ${slot}`;
+
+/** Returns "slot 3", "slots 3-7" or "no slot from 3 on". */
+export function slotWords(first: Slot, count: number): string {
+  if (count === 0) return `no slot from ${first} on`;
+  return count === 1 ? `slot ${first}` : `slots ${first}-${first + count - 1}`;
+}
+
+function blockedReasonWords(
+  { nodes, leaving, change }: Extract<LogEffect, { type: 'blocked' }>,
+  label: (node: NodeId) => string,
+): string {
+  const names = nodes.map(label).join(', ');
+  if (change !== undefined) {
+    const operation = shortOperation(change);
+    return nodes.length === 0 ? `no longer delays ${operation}` : `delays ${operation}: no answer from ${names}`;
+  }
+  if (leaving === undefined) return `waits for ${names}`;
+  if (nodes.length === 0) return 'completes the membership change';
+  if (leaving.length === 0)
+    return `waits for ${names} to catch up: a membership change is done only when enough members have the whole log`;
+  const removed = leaving.map(label).join(', ');
+  return `waits for ${names} to catch up with the log; the change removes ${removed}, which must run until then`;
+}
+
+export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
+  switch (timer.type) {
+    case 'scout-resend':
+    case 'commander-resend':
+    case 'heartbeat':
+      return `${timer.type} ${ballotText(timer.ballot)}`;
+    case 'snapshot-resend':
+      return `${timer.type} to slot ${timer.slot}, part ${timer.part + 1}`;
+    case 'lane-due':
+      return `${timer.type} ${timer.lane}`;
+    case 'election-timeout':
+    case 'pre-vote-timeout':
+    case 'catch-up':
+    case 'join-resend':
+    case 'operation-retry':
+      return timer.type;
+    default:
+      return unreachable(timer);
+  }
+}
+
+/** Says what a node does when its timer fires. `effects` are those of the step. */
+export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
+  const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
+  const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
+  return hasActed ? firedTimerTexts[timer] : 'is woken by a timer, but has nothing to do this time';
+}
+
+const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
+  'token-resend': 'resends an election message, because the next node did not answer',
+  'election-silence': 'has received no election message for a while and restarts the election',
+  'announce-resend': 'won the ring election, and resends the result to the nodes that have not confirmed it',
+  'start-query': 'asks whether the ring election is over, since Paxos starts only after it',
+  'request-due': 'sends its request',
+  'request-retry': 'got no answer and sends its request again',
+  'phase-resend': 'is still missing answers and sends its message again',
+  'back-off': 'tries again with a higher ballot',
+  'decision-resend': 'sends the decision again to the nodes that have not confirmed it',
+  'learn-query': 'does not know the decision and asks for it',
+  'scout-resend': 'is still missing promises and sends its prepare again',
+  'commander-resend': 'is still missing votes and sends its accept again',
+  heartbeat: 'sends its next heartbeat',
+  'election-timeout': 'has received nothing from a leader for a while',
+  'pre-vote-timeout': 'stops waiting for the other replicas to say whether they have a leader',
+  'catch-up': 'asks whether it has missed a decision',
+  'snapshot-resend': 'got no answer and asks for the snapshot again',
+  'join-resend': 'got no answer and asks again to join',
+  'operation-retry': 'got no answer and sends its request again',
+  'lane-due': 'sends its next request',
+  'submit-due': 'stops waiting for more input and submits the values that it has so far',
+  'submit-resend': 'got no answer and sends its values again',
+  'acceptor-probe': 'asks which acceptors are running',
+  lead: 'sends its next heartbeat, and resends unanswered messages',
+  'acceptor-status': 'reports its status',
+  learn: 'asks for the slots that it has missed',
+};
+
+export function logRecordWords(record: LogRecord, ballotText: BallotFormatter): string {
+  switch (record.type) {
+    case 'log-round':
+      return `round ${record.round}`;
+    case 'log-promised':
+      return `promised ${ballotText(record.ballot)}`;
+    case 'log-accepted':
+      return `accepted ${ballotText(record.ballot)} in ${slotWords(record.first, record.values.length)}`;
+    case 'log-decided':
+      return `decided ${slotWords(record.first, record.proposals.length)}`;
+    case 'log-known':
+      return `decided below slot ${record.decided}`;
+    case 'log-members':
+      return `members of ${record.configurations.map(({ number }) => `configuration ${number}`).join(', ')}`;
+    case 'log-snapshot':
+      return `snapshot below slot ${record.slot}`;
+    case 'checkpoint':
+      return `checkpoint of ${record.records.map((each) => logRecordWords(each, ballotText)).join(', ')}`;
+    default:
+      return unreachable(record);
+  }
+}
+
+/**
+ * Describes an effect. Scenario files quote these texts and compare them on replay. If you change one, add the old
+ * wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
+ */
+export function logEffectWords(
+  effect: LogEffect,
+  label: (node: NodeId) => string,
+  ballotText: BallotFormatter,
+): string {
+  switch (effect.type) {
+    case 'scout':
+      return `campaigns at ${ballotText(effect.ballot)} from slot ${effect.from}`;
+    case 'adopted': {
+      const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
+      const leads = `leads with ballot ${ballotText(effect.ballot)} from slot ${effect.from} on`;
+      return `${leads}, with promises from ${promises}`;
+    }
+    case 'leader-changed':
+      return effect.ballot === null ? 'hears no leader' : `follows ${ballotText(effect.ballot)}`;
+    case 'applied':
+      return `applies slot ${effect.decree}, history ${formatDigest(effect.history)}`;
+    case 'snapshot':
+      return `${effect.installed ? 'installs' : 'takes'} a snapshot of the slots below ${effect.decree}`;
+    case 'compacted':
+      return `forgets the slots below ${effect.decree}`;
+    case 'configured': {
+      const { number, from, members } = effect.configuration;
+      return `knows configuration ${number} from slot ${from}: ${members.map(({ node }) => label(node)).join(', ')}`;
+    }
+    case 'blocked':
+      return blockedReasonWords(effect, label);
+    case 'chat-log':
+      return `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} to its copy of the chat`;
+    case 'invoke':
+      return `invokes ${shortOperation(effect.operation)}`;
+    case 'respond':
+      return `gets ${effect.result.startsWith('not done: ') ? plainResult(effect.result) : resultWords(effect.result)}`;
+    case 'read-served':
+      return `answers a read, using the state after executing the slots below ${effect.index}`;
+    default:
+      return unreachable(effect);
+  }
+}
+
+/** Sorts the slots and formats them as ranges, such as "slots 3-5, 8". */
+export function formatSlots(slots: readonly number[]): string {
+  const ordered = [...new Set(slots)].sort((a, b) => a - b);
+  const ranges: { first: number; last: number }[] = [];
+  for (const slot of ordered) {
+    const range = ranges.at(-1);
+    if (range !== undefined && range.last === slot - 1) range.last = slot;
+    else ranges.push({ first: slot, last: slot });
+  }
+  const text = ranges.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`)).join(', ');
+  return `${ordered.length === 1 ? 'slot' : 'slots'} ${text}`;
+}
+
+export const formatDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
+
+/** Describes the state that a replica's disk contained at its start. The text is empty for an empty disk. */
+export function recoveredLogWords(records: readonly LogRecord[], ballotText: BallotFormatter): string {
+  let promised: string | null = null;
+  let members: string | null = null;
+  let snapshot: string | null = null;
+  let [accepted, decided] = [-1, -1];
+  for (const record of records.flatMap((each) => (each.type === 'checkpoint' ? each.records : [each]))) {
+    if (record.type === 'log-promised') promised = `its promise for ballot ${ballotText(record.ballot)}`;
+    if (record.type === 'log-members') members = 'the members';
+    if (record.type === 'log-snapshot') snapshot = `a snapshot of the slots below ${record.slot}`;
+    if (record.type === 'log-accepted') {
+      promised = `its promise for ballot ${ballotText(record.ballot)}`;
+      accepted = Math.max(accepted, record.first + record.values.length - 1);
+    }
+    if (record.type === 'log-decided') decided = Math.max(decided, record.first + record.proposals.length - 1);
+    if (record.type === 'log-known') decided = Math.max(decided, record.decided - 1);
+  }
+  const parts = [promised, snapshot];
+  if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
+  if (decided >= 0) parts.push(`decisions up to slot ${decided}`);
+  const told = parts.flatMap((part) => part ?? []);
+  return formatList(told.length === 0 && members !== null ? [members] : told);
+}
+
+/**
+ * Describes a workload: "16 operations at a time, 64 bytes each, 20 % reads", or "4 operations in 2 lanes".
+ */
+export function workloadWords(workload: Workload): string {
+  if (workload.type === 'lanes') {
+    const operations = workload.lanes.reduce((sum, lane) => sum + lane.length, 0);
+    return `${formatQuantity(operations, 'operation')} in ${formatQuantity(workload.lanes.length, 'lane')}`;
+  }
+  const { operations, outstanding, bytes, readsPercent } = workload;
+  const many = operations === null ? '' : `${operations} operations, `;
+  return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent} % reads`;
+}
+
+/** Returns the nodes of these member ids, without duplicates. */
+export const nodesOfMemberIds = (seats: readonly NodeId[]): readonly NodeId[] => [
+  ...new Set(seats.map(nodeOfMemberId)),
+];

@@ -1,0 +1,282 @@
+/**
+ * Messages on the screen and in commands: their names, their content in a few words, and the reasons for refusals. The
+ * names are those of the papers: "prepare", not the internal `slot-prepare`.
+ */
+import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
+import { answersOf } from '../../paxos/command.js';
+import type { Protocol } from '../../paxos/configuration.js';
+import { unreachable, type BroadcastTimer } from '../../paxos/effect.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
+import {
+  ballotOf,
+  isBroadcastMessage,
+  isLogMessage,
+  isRoutineMessageType,
+  type Message,
+  type MessageType,
+  messageRolesByProtocol,
+  messageTypes,
+  type PaxosMessageType,
+  type SlotMessage,
+} from '../../paxos/message.js';
+import type { RuleMessageType } from '../../faults/settings.js';
+import { currentMessageType } from '../../schema/released-names.js';
+import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
+import { hostedMessageWords } from './hosted-words.js';
+import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from './log-words.js';
+import { plainIgnoredReason } from './recorded-words.js';
+import { formatProposal } from './words.js';
+
+const messageNames: { readonly [type in MessageType]?: string } = {
+  'slot-prepare': 'prepare',
+  'slot-promise': 'promise',
+  'slot-accept': 'accept',
+  'slot-accepted': 'accepted',
+  'broadcast-accepted': 'accepted',
+  'slot-rejected': 'rejected',
+  'replica-status': 'status',
+  'acceptor-status': 'status',
+};
+
+export const messageName = (type: Message['type']): string => messageNames[type] ?? type;
+
+/** Returns the name of a message type in a fault rule. */
+export const ruleTypeName = (type: RuleMessageType): string =>
+  type.startsWith('json:') ? type.slice('json:'.length) : messageName(type as PaxosMessageType);
+
+const isUsedByProtocol = (type: PaxosMessageType, protocol: Protocol): boolean =>
+  type in messageRolesByProtocol[protocol];
+
+/** Finds a message type by its name on the screen, or by its name in the first release. */
+export function parseMessageType(word: string, protocol: Protocol): PaxosMessageType | null {
+  const type = currentMessageType(word);
+  return (
+    messageTypes.find(
+      (known) => isUsedByProtocol(known, protocol) && (known === type || messageName(known) === word),
+    ) ?? null
+  );
+}
+
+/** Returns the names of all messages of a protocol, in the order in which the screens list them. */
+export const messageNamesIn = (protocol: Protocol): readonly string[] =>
+  messageTypes.filter((type) => isUsedByProtocol(type, protocol)).map(messageName);
+
+/** Replaces message names in user input, such as "hold promises r1", with message types. Plurals are accepted too. */
+export const replaceMessageNames = (text: string, protocol: Protocol): string =>
+  text.replace(/[a-z][a-z\d-]*/g, (word) => {
+    return parseMessageType(word, protocol) ?? parseMessageType(word.replace(/s$/, ''), protocol) ?? word;
+  });
+
+/** The phase of the protocol to which a message belongs. The phase determines the colour in diagrams. */
+export type MessagePhase = 'request' | 'phase-1' | 'phase-2' | 'rejected' | 'decision' | 'other';
+
+const phasesByName: { readonly [name: string]: MessagePhase } = {
+  request: 'request',
+  'client-request': 'request',
+  read: 'request',
+  'client-reply': 'request',
+  submit: 'request',
+  prepare: 'phase-1',
+  promise: 'phase-1',
+  accept: 'phase-2',
+  accepted: 'phase-2',
+  rejected: 'rejected',
+  decision: 'decision',
+  decisions: 'decision',
+};
+
+export const messagePhase = (type: Message['type']): MessagePhase => phasesByName[messageName(type)] ?? 'other';
+
+// Messages that make up most of the traffic and teach little.
+
+/** Whether the message is a heartbeat or its answer. These arrive many times a second, and contain nothing new. */
+export const isHeartbeat = ({ type }: Message): boolean => type === 'heartbeat' || type === 'replica-status';
+
+/** Whether the message is an acknowledgement, a heartbeat, or a repeated announcement. */
+export const isRoutineMessage = (message: Message): boolean =>
+  isRoutineMessageType(message.type) ||
+  (message.type === 'acceptor-probe' && (message.configuration === null || message.isActive));
+
+// Descriptions of a message's content.
+
+/** Describes a message by its usual name, such as "accept 1.r0 slot 3: put a 1". */
+export function messageWords(message: Message, ballotText: BallotFormatter): string {
+  if (isBroadcastMessage(message) || isLogMessage(message)) {
+    const { ballot, value } = slotMessageParts(message, ballotText);
+    return [messageName(message.type), ballot, value].filter((word) => word !== '').join(' ');
+  }
+  switch (message.type) {
+    case 'token':
+    case 'token-ack':
+      return `${message.type} ${message.candidate} of election ${message.election}`;
+    case 'role':
+    case 'start':
+      return `${message.type === 'start' ? 'START' : 'role'} of election ${message.election}`;
+    case 'role-ack':
+    case 'start-ack':
+      return `${message.type} of election ${message.election}`;
+    case 'start-query':
+      return 'start-query';
+    case 'request':
+      return `request ${message.value}`;
+    case 'prepare':
+      return `prepare ${ballotText(message.ballot)}`;
+    case 'promise':
+      return message.accepted === null
+        ? `promise ${ballotText(message.ballot)}`
+        : `promise ${ballotText(message.ballot)} (accepted ${formatProposal(message.accepted, ballotText)})`;
+    case 'accept':
+    case 'accepted':
+    case 'decision':
+      return `${message.type} ${formatProposal(message.proposal, ballotText)}`;
+    case 'rejected':
+      return `rejected ${ballotText(message.ballot)} (promised ${ballotText(message.promised)})`;
+    case 'decision-ack':
+    case 'query':
+      return message.type;
+    case 'json':
+      return hostedMessageWords(message.body);
+    default:
+      return unreachable(message);
+  }
+}
+
+/**
+ * Ballot and value of a message about slots, for the columns of the messages pane. A text is empty if the message has
+ * no such part.
+ */
+export function slotMessageParts(
+  message: SlotMessage,
+  ballotText: BallotFormatter,
+): { readonly ballot: string; readonly value: string } {
+  // A pre-vote reply only says whether there is a leader, so its ballot is not worth showing.
+  const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
+  return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
+}
+
+function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): string {
+  switch (message.type) {
+    case 'client-request':
+      return batchWords(message.commands);
+    case 'read':
+      return shortOperation(message.operation);
+    case 'client-reply':
+      return clientReplyWords(message.answers);
+    case 'redirect':
+      return message.leader === null ? 'unknown' : `r${message.leader}`;
+    case 'slot-prepare':
+      return `slots from ${message.from} on`;
+    case 'slot-promise': {
+      const { part, parts, pvalues, from, compactedBelow } = message;
+      const forgotten = compactedBelow > from ? `, forgot below ${compactedBelow}` : '';
+      const cut = parts === 1 ? '' : `, part ${part + 1} of ${parts}`;
+      const reported = pvalues.length === 0 ? 'had nothing' : `had ${formatSlots(pvalues.map(({ slot }) => slot))}`;
+      return `from ${from} on${forgotten}: ${reported}${cut}`;
+    }
+    case 'slot-accept': {
+      const { first, values } = message;
+      return `${slotWords(first, values.length)}: ${values.map(batchWords).join(' | ')}`;
+    }
+    case 'slot-accepted':
+      return slotWords(message.first, message.count);
+    case 'slot-rejected':
+      return `for ${ballotText(message.promised)}`;
+    case 'heartbeat':
+      return `decided below ${message.decided}`;
+    case 'replica-status':
+      return `executed below ${message.applied}`;
+    case 'pre-vote':
+      return 'a leader?';
+    case 'pre-vote-reply':
+      return message.hearsLeader ? 'hears a leader' : 'hears no leader';
+    case 'catch-up':
+      return `slots from ${message.from} on`;
+    case 'decisions':
+      return slotWords(message.first, message.proposals.length);
+    case 'snapshot-request':
+      return `below slot ${message.slot}, part ${message.part + 1}`;
+    case 'snapshot':
+      return `below slot ${message.slot}, part ${message.part + 1} of ${message.parts}`;
+    case 'join':
+      return 'asks to join';
+    case 'join-reply':
+      return membersText(message.configurations);
+    case 'bootstrap-probe':
+      return 'any members?';
+    case 'bootstrap-empty':
+      return 'knows no members';
+    case 'submit':
+      return batchWords(message.commands);
+    case 'submit-ack':
+      return `all to ${message.acknowledgedUpTo}${acknowledgedRangeWords(message.above)}`;
+    case 'acceptor-probe':
+      return message.configuration === null
+        ? 'who is there?'
+        : `run of ${message.configuration.members.length} acceptors`;
+    case 'acceptor-status':
+      return `decided below ${message.decidedBelow}, top ${message.endSlot}`;
+    case 'broadcast-accepted':
+      return slotWords(message.first, message.digests.length);
+    default:
+      return unreachable(message);
+  }
+}
+
+/** Returns an operation's result, such as "ok". If there are several, each has its sequence number: "3: ok, 4: 17". */
+function clientReplyWords(text: string): string {
+  const answers = answersOf(text);
+  if (answers === null) return 'invalid answers';
+  if (answers.length === 1) return resultWords(answers[0]?.result ?? '');
+  return answers.map(({ sequence, result }) => `${sequence}: ${shortOperation(result)}`).join(', ');
+}
+
+function membersText(configurations: readonly MemberConfiguration[]): string {
+  const newest = configurations.at(-1);
+  return newest === undefined ? '' : `members ${newest.members.map(({ node }) => node).join(' ')}`;
+}
+
+function acknowledgedRangeWords(ranges: readonly number[]): string {
+  const words: string[] = [];
+  for (let index = 0; index < ranges.length; index += 2) words.push(`${ranges[index]}-${ranges[index + 1]}`);
+  return words.length === 0 ? '' : ` and ${words.join(', ')}`;
+}
+
+export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFormatter): string {
+  return timer.type === 'lead' ? `${timer.type} ${ballotText(timer.ballot)}` : timer.type;
+}
+
+// Texts for refused and ignored messages.
+
+const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason, 'other version'>]: string } = {
+  garbage: 'it is not a valid message',
+  truncated: 'it is cut off',
+  'over-long': 'it is too long',
+  'other cluster': 'the sender belongs to another cluster',
+  'other configuration': 'the sender was started with other settings for the cluster',
+  'unknown sender': 'the sender is not a known node of this cluster',
+  'not for this disk': 'it is addressed to another node, or to a disk that this node no longer has',
+  'not the disk of that seat': 'the sending node lost its disk and may have forgotten what it promised',
+  'other key': "it is not signed with this cluster's key",
+  'earlier start': 'this node has restarted, and the datagram is addressed to its old process',
+  repeated: 'it is a copy of an earlier datagram',
+};
+
+export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
+  if (reason !== 'other version') return datagramRefusalTexts[reason];
+  const detail = found === undefined ? '' : ` (${unknownPartWords(found)})`;
+  return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;
+}
+
+/** Rewords an unknown datagram format ("datagrams 3") or an unknown message type ("message 41"). */
+const unknownPartWords = (found: string): string =>
+  found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');
+
+/** Makes the protocol's reason for ignoring a message readable. For example, the ballot "1.0" becomes "1.p0". */
+export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
+  plainIgnoredReason(withShownBallot(reason, ballotText));
+
+const withShownBallot = (reason: string, ballotText: BallotFormatter): string =>
+  reason.replace(/^(prepare|accept|p1a|p2a) (\d+)\.(\d+)\b/, (_, type: string, round: string, node: string) => {
+    const ballot = { round: Number(round), node: nodeId(Number(node)) };
+    return `${messageName(currentMessageType(type))} ${ballotText(ballot)}`;
+  });

@@ -1,0 +1,48 @@
+/** Texts of the playground about proposers and timers. */
+import type { PlayBallotProgress, PlayNode } from '../../schema/playground.js';
+
+/** Describes what the node does as a proposer. The text is empty if the node has proposed nothing. */
+export function proposerText({ ballotProgress, requestedValue, mustAbstain }: PlayNode, quorum: number): string {
+  if (mustAbstain) return 'lost its disk';
+  if (ballotProgress === null) return requestedValue === null ? '' : `wants ${requestedValue}`;
+  return ballotProgressText(ballotProgress, quorum);
+}
+
+function ballotProgressText(
+  { ballot, phase, promisedBy, acceptedBy, proposalsInPromises, value }: PlayBallotProgress,
+  quorum: number,
+): string {
+  const reported = proposalsInPromises.length === 0 ? '' : `, reports ${proposalsInPromises.length}`;
+  switch (phase) {
+    case 'preparing':
+      return `${ballot}: ${promisedBy.length}/${quorum} promises${reported}`;
+    case 'accepting':
+      return `${ballot}: ${acceptedBy.length}/${quorum} votes, ${value}`;
+    case 'backing off':
+      return `${ballot} given up, waits`;
+    case 'chosen':
+      return `${ballot}: value chosen`;
+    default:
+      return `${ballot} is over`;
+  }
+}
+
+/** Describes the effect of a timer when it fires. */
+export function timerActionText(words: string): string {
+  const [type = '', ...rest] = words.split(' ');
+  const [ballot = '', repeating = ''] = rest;
+  switch (type) {
+    case 'phase-resend':
+      return repeating === 'decision' ? 'send the decision again' : `send ${repeating} ${ballot} again`;
+    case 'back-off':
+      return `try a ballot above ${ballot}`;
+    case 'learn-query':
+      return 'ask everyone for the decision';
+    case 'request-retry':
+      return 'submit the value again';
+    case 'decision-resend':
+      return 'send the decision to those who did not acknowledge it';
+    default:
+      return words;
+  }
+}

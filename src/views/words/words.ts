@@ -1,0 +1,97 @@
+/** Formats proposals, lists, nodes and numbers for all texts that users read. */
+import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
+import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
+
+/** Formats ballot and value, as in "1.p0 = 55". */
+export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
+  `${ballotText(proposal.ballot)} = ${proposal.value}`;
+
+/** Formats a list, as in "a3", "a3 and a4" or "a3, a4 and a5". */
+export function formatList(words: readonly string[]): string {
+  if (words.length < 2) return words[0] ?? '';
+  return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
+}
+
+/** Returns the labels of the nodes in the order of their ids, as in "a3, a4". */
+export function formatNodes(nodes: Iterable<NodeId>, label: (node: NodeId) => string): string {
+  return [...nodes]
+    .sort((a, b) => a - b)
+    .map(label)
+    .join(', ');
+}
+
+/** Formats a whole number with separated thousands. The result is the same in every locale. */
+export const formatThousands = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ',');
+
+/** Formats a time in seconds, as in "1.250". */
+export const formatSeconds = (ms: number): string => (ms / 1_000).toFixed(3);
+
+/** Formats a quantity with its noun, as in "1 record" or "3 records". */
+export const formatQuantity = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Returns a text such as "1 slot" or "1,204 slots". */
+export const formatCount = (count: number, noun: string): string =>
+  `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Says why a leader does not propose a change of the members yet. The text omits the leader's name. */
+export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
+  const isOne = silent.length === 1;
+  const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
+  return `delays the command "${operation}" until ${until}; making this change now would leave no working quorum`;
+}
+
+/**
+ * Says why a membership change is not complete. The nodes in `lacking` do not have the whole replicated log yet. Until
+ * they do, the nodes in `leaving` must keep running. The text omits the leader's name.
+ */
+export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
+  const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
+  const removed = `the old ${leaving.length === 1 ? 'member' : 'members'} ${formatList(leaving)}`;
+  const advice = leaving.length === 0 ? '' : `. Until then, keep ${removed} running`;
+  return `cannot complete the membership change until ${until}${advice}`;
+}
+
+/** Returns "a quorum is 2 of them", or "a quorum is 4 of them in phase 1, but 2 of them in phase 2". */
+export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
+  `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1, but ${phase2} of them in phase 2`}`;
+
+/** Returns a text such as "1st", "2nd" or "11th". */
+export function formatOrdinal(count: number): string {
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  return `${count}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][count % 10] ?? 'th')}`;
+}
+
+/** Returns a text such as "restarts (its 2nd start)". */
+export const restartText = (incarnation: number): string => `restarts (its ${formatOrdinal(incarnation)} start)`;
+
+/** Returns a text such as "nobody knows it", "Ann and Cay know it" or "all know it". */
+export function knownByText(names: readonly string[], everybody: number): string {
+  if (names.length === 0) return 'nobody knows it';
+  if (names.length === everybody) return 'all know it';
+  return `${formatList(names)} ${names.length === 1 ? 'knows' : 'know'} it`;
+}
+
+/** Returns a text such as "2 of the 3 are a quorum, and any two quorums have a member in common". */
+export function quorumWords(quorum: number, acceptors: number): string {
+  const size = `${quorum} of the ${acceptors} ${quorum === 1 ? 'is' : 'are'} a quorum`;
+  if (quorumsIntersect({ phase1: quorum, phase2: quorum }, acceptors)) {
+    return `${size}, and any two quorums have a member in common`;
+  }
+  return (
+    `a quorum needs only ${quorum} of the ${acceptors} votes. ` +
+    'That is too few: two quorums with no member in common could choose different values'
+  );
+}
+
+const shownValuesMax = 3;
+
+/** Lists the first few values, and says how many more there are. */
+export function formatFirstValues(values: readonly string[]): string {
+  const more = values.length - shownValuesMax;
+  const shown = values.slice(0, shownValuesMax).join(', ');
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}
+
+/** Quotes words for a POSIX shell. */
+export const shellQuoted = (words: readonly string[]): string =>
+  words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
