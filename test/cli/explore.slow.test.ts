@@ -44,6 +44,8 @@ test('a broken version is reported with the shortest scenario, which replays wit
   expect(stdout).toContain(`see it: paxos-tui scenario ${file}\n`);
   const text = readFileSync(file, 'utf8');
   expect(text).toMatch(/^crash a\d$[\s\S]*^restart a\d$[\s\S]*^verdict$/m);
+  // The headline names the acceptor that crashes in the scenario, although the search reorders the acceptors.
+  expect(stdout).toContain(`VIOLATED: ${/^crash (a\d)$/m.exec(text)?.[1]} restarted`);
   const replayed = await run('scenario', file);
   expect(replayed.code).toBe(0);
   expect(replayed.stdout).toBe(text);

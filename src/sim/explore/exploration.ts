@@ -51,10 +51,10 @@ export function findSingleDecreeCounterexample(
 ): Counterexample | null {
   if (end.state !== 'violated') return null;
   const world = createSingleDecreeWorld(options);
-  const steps = retraceTrail(world, [...end.trail, end.violatingStep.to]);
+  const { steps, findings } = retraceTrail(world, [...end.trail, end.violatingStep.to]);
   const { configuration } = world;
   const { core, bounds } = options;
-  return counterexampleOf({ core, configuration, bounds, quirks, findings: end.violatingStep.findings, steps });
+  return counterexampleOf({ core, configuration, bounds, quirks, findings, steps });
 }
 
 export const describeExplorationBounds = ({ subject }: Exploration): string =>

@@ -136,14 +136,24 @@ export type TrailStep = {
 
 /**
  * Reconstructs the steps to a violation from `trail`, the fingerprints of the states on the way. Symmetry reduction has
- * reordered the acceptors in those states, but the returned steps use the original ids.
+ * reordered the acceptors in those states, but the returned steps and the findings of the last step use the original
+ * ids.
  */
-export const retraceTrail = (world: SingleDecreeWorld, trail: readonly Fingerprint[]): readonly TrailStep[] =>
-  stepsAlongTrail(singleDecreeStateSpaceOf(world), trail, (state, reach) => {
-    world.expand(state, 0, (next, kind, who, what, place, findings) => {
-      reach(next, findings, () => trailStepOf(world, state, kind, who, what, place));
-    });
-  });
+export function retraceTrail(
+  world: SingleDecreeWorld,
+  trail: readonly Fingerprint[],
+): Pick<ViolationTrace, 'steps' | 'findings'> {
+  const taken = stepsAlongTrail<{ step: TrailStep; findings: readonly Finding[] }>(
+    singleDecreeStateSpaceOf(world),
+    trail,
+    (state, reach) => {
+      world.expand(state, 0, (next, kind, who, what, place, findings) => {
+        reach(next, findings, () => ({ step: trailStepOf(world, state, kind, who, what, place), findings }));
+      });
+    },
+  );
+  return { steps: taken.map(({ step }) => step), findings: taken.at(-1)?.findings ?? [] };
+}
 
 /**
  * Finds the steps that lead through the states of `trail`, from the initial state to the violation. `expand` lists the
