@@ -52,7 +52,7 @@ describe('the exit code says how the run ended', () => {
     expect(lines.at(-2)).toMatch(/^the expectation held: /);
     expect(lines.filter((line) => line === lines.at(-2))).toHaveLength(2);
     expect(stdout).not.toMatch(/is asked to stop|is gone/);
-    expect(stdout).toMatch(/^seed 7 \(repeat with --seed 7\)\n$/m);
+    expect(stdout).toMatch(/^seed 7 \(--seed 7 repeats the random choices, but .*\)\n$/m);
   });
 
   test.each([

@@ -14,7 +14,7 @@ import { checkReportJunit, propertyFindings } from '../output/check-report.js';
 import { exitCodeWithRecording, whyNotWritable } from '../output/record-file.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { shellQuoted } from '../../views/words/words.js';
-import { exitCodeOf, printLines, printResult } from '../output/verdict-lines.js';
+import { exitCodeOf, liveSeedText, printLines, printResult } from '../output/verdict-lines.js';
 import { type SessionWatch, watchSession } from '../output/watch.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import type { SeenFaults } from './harder-test.js';
@@ -112,7 +112,7 @@ async function judgeCluster(
   const [verdict, result] = [watch.verdict(), watch.result(null)];
   const seed = watch.preset()?.seed ?? 0;
   if (cost !== null) printLines(runCostLines(cost, costFold.spreadingCount), options);
-  printResult(verdict, result, `${seed} (repeat with --seed ${seed})`, options);
+  printResult(verdict, result, liveSeedText(seed), options);
   const faults = { hasNemesisFired, hasUsedNetwork: costFold.cost()?.messagesPerRequest !== 0 };
   const harder = verdict.state === 'holds' ? (report.harderTestLines?.(faults) ?? []) : [];
   if (harder.length > 0) printLines(harder, options);

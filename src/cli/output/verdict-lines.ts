@@ -1,4 +1,5 @@
 /** The verdict of a run, as lines of text and as an exit code. */
+import { noReasonFoundText } from '../../checker/expectation.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { printable } from '../../views/words/printable.js';
@@ -32,7 +33,9 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
   const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
-  const reason = result.stuck === null ? [] : [`why: ${result.stuck}`];
+  // After a violation, "no reason was found" would contradict the lines above it.
+  const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
+  const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [
       ...violations,
@@ -51,6 +54,10 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     options,
   );
 }
+
+/** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
+export const liveSeedText = (seed: number): string =>
+  `${seed} (--seed ${seed} repeats the random choices, but real processes may be timed differently)`;
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 

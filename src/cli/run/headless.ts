@@ -58,7 +58,7 @@ async function judgeCluster(
   { preset, pace, options, interruption }: HeadlessRun,
 ): Promise<number> {
   // This code is loaded while the workers start.
-  const [{ watchSession }, { exitCodeOf, printExpectation, printResult }] = await Promise.all([
+  const [{ watchSession }, { exitCodeOf, liveSeedText, printExpectation, printResult }] = await Promise.all([
     import('../output/watch.js'),
     import('../output/verdict-lines.js'),
   ]);
@@ -103,7 +103,7 @@ async function judgeCluster(
     printNotice(start.reason);
     return exitCodes.fatalError;
   }
-  printResult(watch.verdict(), result, `${preset.seed} (repeat with --seed ${preset.seed})`, options);
+  printResult(watch.verdict(), result, liveSeedText(preset.seed), options);
   const ownFault = watch.fatalError();
   if (ownFault !== null && watch.verdict().state !== 'violated') {
     printNotice(ownFault);
