@@ -74,7 +74,7 @@ describe('a recording', () => {
   test('without violations gets a sentence for each property, and exit code 0', async () => {
     const { code, stdout, stderr } = await runHere('check', whole);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided, by decree: 0 = \d+\n\n/);
+    expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided: decree 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
     expect(stdout).toMatch(/\n\nreplay: this version of paxos-tui reproduced \d+ steps of the recording\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);

@@ -40,7 +40,7 @@ test('a broken version is reported with the shortest scenario, which replays wit
     /^the property "promise-monotone" is VIOLATED: a\d restarted and forgot it had promised \d\.p\d\n/,
   );
   expect(stdout).toContain('the shortest run to this violation has 3 steps');
-  expect(stdout).toMatch(/^the checker agrees: promise-monotone is violated: /m);
+  expect(stdout).toMatch(/^the verdict on that run: promise-monotone is violated: /m);
   expect(stdout).toContain(`see it: paxos-tui scenario ${file}\n`);
   const text = readFileSync(file, 'utf8');
   expect(text).toMatch(/^crash a\d$[\s\S]*^restart a\d$[\s\S]*^verdict$/m);
@@ -58,7 +58,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const words = ['explore', '--log', '--acceptors', '3', '--cores', '1'];
   const { code, stdout } = await run(...words, '--quirk', 'proposes-over-reports', '--out', file);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^the checker agrees: .* is violated: /m);
+  expect(stdout).toMatch(/^the verdict on that run: .* is violated: /m);
   expect(stdout).toContain('bounds: 3 replicas, of which 2 may lead. ');
   expect(stdout).toMatch(/Each run has [^.]+ and at most 1 slot\. /);
   const replayed = await run('scenario', file);

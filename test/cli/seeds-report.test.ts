@@ -138,7 +138,8 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    const missing = `25 of 26 coverage goals reached; not seen in any run: ${describeCoverageGoal('a duel')}`;
+    const missing =
+      '25 of 26 coverage goals (situations worth testing) reached; ' + `not seen in any run: ${describeCoverageGoal('a duel')}`;
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,
@@ -158,16 +159,16 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 coverage goals reached; not seen in any run: ' +
+      '25 of 26 coverage goals (situations worth testing) reached; not seen in any run: ' +
         'an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
 
   test('is short if every goal was reached', () => {
     expect(linesOf(10_000, all)).toEqual([
-      'run3, seeds 1 to 10000: 10,000 run, every property held',
+      'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
       '20,000,000 events, 0 decrees; no seed ran twice',
-      '26 of 26 coverage goals reached',
+      '26 of 26 coverage goals (situations worth testing) reached',
     ]);
   });
 });

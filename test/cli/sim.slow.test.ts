@@ -68,7 +68,9 @@ describe('one seed', () => {
     const sound = await runHere('sim', 'run3', '--seed', '6', '--swarm', '--shrink');
     expect(sound).toEqual({
       code: 0,
-      stdout: 'seed 6: every property held, so --shrink has no failing run to shorten\n',
+      stdout:
+        'seed 6: every property held, so --shrink has no failing run to shorten\n' +
+        'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
       stderr: '',
     });
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
@@ -116,9 +118,9 @@ describe('many seeds', () => {
   test('are run twice each, on as many cores as asked for, with the same report', async () => {
     const { code, stdout, stderr } = await run('sim', 'run3', '--seeds', '1..4', '--cores', '2');
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 run, every property held\n/);
+    expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 runs finished, no property was violated\n/);
     expect(stdout).toMatch(/^[\d,]+ events, \d+ decrees; each seed ran twice, to check that it gives the same run\n/m);
-    expect(stdout).toMatch(/^\d+ of \d+ coverage goals reached/m);
+    expect(stdout).toMatch(/^\d+ of \d+ coverage goals \(situations worth testing\) reached/m);
     // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(/(^|\n)paxos-tui: [\d,]+ events of 4 seeds in [\d.]+ s, [\d,]+ events a second\n$/);
     expect((await run('sim', 'run3', '--seeds', '1..4', '--cores', '1')).stdout).toBe(stdout);
@@ -158,7 +160,7 @@ describe('many seeds', () => {
     await terminal.until(/\] [1-9]\d* of 1,000,000 seeds, [\d,]+ s left/);
     terminal.press('\u0003');
     expect(await terminal.exited).toBe(130);
-    expect(terminal.screen().join('\n')).toMatch(/^run3, seeds 1 to 1000000: \d+ of 1,000,000 run, every property/m);
+    expect(terminal.screen().join('\n')).toMatch(/^run3, seeds 1 to 1000000: \d+ of 1,000,000 runs finished, no /m);
     await terminal.close();
   });
 });

@@ -166,9 +166,9 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
   const words = (value: string): string => (isOfLog ? batchWords(value) : value);
   const shown = decided
     .slice(0, decreesShownMax)
-    .map(({ decree, values }) => `${decree} = ${values.map(words).join(' and ')}`);
+    .map(({ decree, values }) => `${isOfLog ? 'slot' : 'decree'} ${decree} = ${values.map(words).join(' and ')}`);
   const rest = decided.length - shown.length;
-  return `decided, by ${isOfLog ? 'slot' : 'decree'}: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+  return `decided: ${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
 }
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {

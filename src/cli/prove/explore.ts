@@ -116,7 +116,7 @@ function violationLines(
   return [
     ...findings.map(({ property, text }) => `the property "${property}" is VIOLATED: ${text}`),
     `the shortest run to this violation has ${formatQuantity(depth, 'step')}; ${size} visited`,
-    ...verdict.map((line) => `the checker agrees: ${line}`),
+    ...verdict.map((line) => `the verdict on that run: ${line}`),
     ...(writtenTo === null ? [] : [`see it: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),
   ];
 }

@@ -206,18 +206,19 @@ const unreachableGoalHint = 'they may be impossible in this cluster (for example
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
   if (seeds === 0) return [`${name}, seeds ${first} to ${last}: stopped before any seed had finished`];
-  const isWhole = seeds === last - first + 1;
-  const held = failed === 0 ? 'every property held' : `${formatThousands(failed)} FAILED`;
-  const of = isWhole ? '' : ` of ${formatThousands(last - first + 1)}`;
+  const total = last - first + 1;
+  const of = seeds === total ? '' : ` of ${formatThousands(total)}`;
+  const runs = `${formatThousands(seeds)}${of} ${total === 1 ? 'run' : 'runs'}`;
+  const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
   // A run with only a few seeds misses most goals, and listing them all would push the result off the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
   return [
-    `${name}, seeds ${first} to ${last}: ${formatThousands(seeds)}${of} run, ${held}`,
+    `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
-    `${sights.length - unseen.length} of ${sights.length} coverage goals reached${
+    `${sights.length - unseen.length} of ${sights.length} coverage goals (situations worth testing) reached${
       unseen.length === 0 ? '' : `; not seen in any run: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),

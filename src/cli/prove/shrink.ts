@@ -66,7 +66,10 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
     return exitCodes.verdictUnknown;
   }
   if (outcome.state !== 'failed') {
-    process.stdout.write(`seed ${seed}: every property held, so --shrink has no failing run to shorten\n`);
+    process.stdout.write(
+      `seed ${seed}: every property held, so --shrink has no failing run to shorten\n` +
+        'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
+    );
     return exitCodes.success;
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
