@@ -127,6 +127,11 @@ function usageErrorText(
     const guess = isKnown ? '' : didYouMean(word, names);
     if (guess !== '') return `there is no command ${word}${guess}`;
   }
+  if (code === 'commander.missingMandatoryOptionValue') {
+    const options = program.commands.find((command) => command.name() === word)?.options ?? [];
+    const { long, argChoices } = options.find(({ flags }) => message.includes(`'${flags}'`)) ?? {};
+    if (argChoices !== undefined) return `missing ${long}: give one of ${argChoices.join(', ')}`;
+  }
   const [first = '', ...rest] = message.replace(/^error: /, '').split('\n');
   const hint = rest.map((line) => line.replace(/^\(Did you mean (.*)\?\)$/, '; did you mean $1?')).join('');
   const sentence = usageErrorRewrites.reduce((text, [from, to]) => text.replace(from, to), first.replace(/\.$/, ''));

@@ -46,7 +46,10 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   const stats = statSync(folder, { throwIfNoEntry: false });
   if (stats === undefined) return failureResult(`${folder}: there is no such folder`);
   if (!stats.isDirectory())
-    return failureResult(`${folder}: expected a folder with scripts such as acceptor.sh, found a file`);
+    return failureResult(
+      `${folder}: expected a folder with scripts such as acceptor.sh, found a file; ` +
+        'to test a single program, use "grade -w WORKLOAD" or "host --bin"',
+    );
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;
   const found = Object.entries(scriptNamesByGroup).map(([role, candidates]) => {

@@ -87,7 +87,7 @@ function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
 
 function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): PresetResult {
   const sentences = problems.map(({ path, text }) => {
-    const where = path.length === 0 ? '' : `${formatPath(path)}: `;
+    const where = path.length === 0 ? '' : `${formatPath(path)}${text.startsWith('is missing') ? '' : ':'} `;
     return `${source.locationOf(path)}: ${where}${text}`;
   });
   return { ok: false, reason: joinSentences(sentences) };

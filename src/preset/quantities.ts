@@ -137,7 +137,11 @@ export function sectionShape<const Entries extends v.ObjectEntries>(entries: Ent
     const last = issue.path?.at(-1);
     if (Array.isArray(last?.input)) return mapping + quote(last.input);
     const key = String(last?.key ?? '');
-    if (issue.expected === 'never') return `unknown key${didYouMean(key, names) || ` (known: ${names.join(', ')})`}`;
+    if (issue.expected === 'never') {
+      const section = names.find((name) => hasKey(entries[name], key));
+      if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
+      return `unknown key${didYouMean(key, names) || ` (known: ${names.join(', ')})`}`;
+    }
     const entry = entries[key];
     const isMissingKey = issue.input === undefined && entry !== undefined && issue.expected === `"${key}"`;
     if (isMissingKey) {
@@ -146,4 +150,10 @@ export function sectionShape<const Entries extends v.ObjectEntries>(entries: Ent
     }
     return mapping + quote(issue.input);
   });
+}
+
+/** Whether the schema, which may be optional, describes a mapping with this key. */
+function hasKey(schema: unknown, key: string): boolean {
+  const { wrapped, entries = {} } = schema as { readonly wrapped?: unknown; readonly entries?: object };
+  return wrapped === undefined ? Object.hasOwn(entries, key) : hasKey(wrapped, key);
 }

@@ -28,6 +28,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 run3 --headless', 'too many arguments: expected 1, found 2; see --help'],
   ['run2 --headless --set loss=20', '--set loss=20: loss: expected a ratio such as 0.2 or 20%, found 20'],
   ['run2 --headless --set los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
+  ['run2 --headless --set acceptors=5', '--set acceptors=5: acceptors: unknown key; did you mean nodes.acceptors?'],
   ['run2 --headless --set', '--set <key=value>: the value is missing; see --help'],
   ['run2 --headless --pace quick', '--pace quick: expected one of slow, normal, fast, full; see --help'],
   ['run2 --headless --seed -1', '--seed -1: expected a whole number from 0 to 4294967295; see --help'],
@@ -157,7 +158,7 @@ test.each<readonly [words: string, part: string]>([
   ['client --config none.txt --app mail', 'expected one of kv, chat, bank, register'],
   ['grade course --only rain', '--only rain: expected one or more of run, run-1000, loss'],
   ['grade course --csv /nowhere/grades.csv', '/nowhere/grades.csv: '],
-  ['grade', "missing required argument 'submissions'"],
+  ['grade', 'nothing to grade: give one or more folders'],
   ['host --headless --bin ./nothing-here', '--bin ./nothing-here: there is no such file'],
   [
     'host --headless --bin package.json',
@@ -184,7 +185,7 @@ test('an invalid preset file is refused with the line numbers of its mistakes', 
   expect(code).toBe(2);
   const mistakes = [
     '3: nodes.acceptors: expected a whole number from 1 to 64, found "none"',
-    '1: clients: is missing; expected a list of clients',
+    '1: clients is missing; expected a list of clients',
   ];
   expect(stderr).toBe(mistakes.map((mistake) => `paxos-tui: ${file}:${mistake}\n`).join(''));
 });

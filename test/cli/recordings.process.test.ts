@@ -215,7 +215,7 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
         'record again with --set trace=steps',
     ],
     [['why', decided, 'x'], 'expected the number of a decree or slot (0 or greater), found "x"'],
-    [['export', decided], '--as <format> is missing; see --help'],
+    [['export', decided], 'missing --as: give one of text, mermaid, svg, shiviz, html'],
     [['export', decided, '--as', 'png'], '--as png: expected one of text, mermaid, svg, shiviz, html; see --help'],
     [
       ['export', decided, '--as', 'svg', '--from', '1'],

@@ -128,9 +128,9 @@ test.each([
   [
     'a burst without "leave"',
     { rules: [{ burst: { enter: '5%' } }] },
-    'rules[0].burst.leave: is missing; expected a ratio',
+    'rules[0].burst.leave is missing; expected a ratio',
   ],
-  ['a cut without "to"', { faults: [{ at: '1s', cut: { from: 0 } }] }, 'faults[0].cut.to: is missing'],
+  ['a cut without "to"', { faults: [{ at: '1s', cut: { from: 0 } }] }, 'faults[0].cut.to is missing'],
   [
     'a cut of three nodes',
     { faults: [{ at: '1s', cut: '0 1 -> 3' }] },

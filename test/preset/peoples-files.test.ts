@@ -276,7 +276,7 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     '10.0.0.7 10001',
     ':5: expected localhost or 127.0.0.1, since all processes run on this machine, found "10.0.0.7"',
   ],
-  ['a port twice', '10002', '10000', ':6: port 10000 is already taken by line 4'],
+  ['a port twice', '10002', '10000', ':6: port 10000 is already taken by line 4; choose another port'],
   ['a port too high', '10002', '70000', ':6: expected a port from 1 to 65535, found "70000"'],
   ['port 0', '10002', '0', ':6: expected a port from 1 to 65535, found "0"'],
   ['a port that is no number', '10002', '1e4', ':6: expected a port from 1 to 65535, found "1e4"'],

@@ -94,19 +94,19 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'colour: red',
     '10: transport.colour: unknown key (known: type, ports)',
   ],
-  ['a missing key', /title.*\n/, '', '1: title: is missing; expected a title on one line, at most 200 characters'],
+  ['a missing key', /title.*\n/, '', '1: title is missing; expected a title on one line, at most 200 characters'],
   [
     'a missing section',
     /nodes.*\n/,
     '',
-    '1: nodes: is missing; expected a mapping with proposers, acceptors, learners',
+    '1: nodes is missing; expected a mapping with proposers, acceptors, learners',
   ],
-  ['a missing inner key', ', learners: 1', '', '3: nodes.learners: is missing; expected a whole number from 1 to 64'],
+  ['a missing inner key', ', learners: 1', '', '3: nodes.learners is missing; expected a whole number from 1 to 64'],
   [
     'a client without a value',
     'value: 55, ',
     '',
-    '5: clients[0].value: is missing; expected a value of 1 to 1000 characters, ' +
+    '5: clients[0].value is missing; expected a value of 1 to 1000 characters, ' +
       'or null to type the value during the run',
   ],
   [

@@ -39,7 +39,7 @@ export async function gradeSubmissions(
 ): Promise<number> {
   const { csv, junit, recordings, only } = options;
   if (submissions.length === 0)
-    return exitWithUsageError("missing required argument 'submissions'; see paxos-tui grade --help");
+    return exitWithUsageError('nothing to grade: give one or more folders, or programs and their workload (-w)');
   const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
   if (unknown !== undefined) {
     return exitWithUsageError(

@@ -110,7 +110,7 @@ function replicaLineMistake(
     return `expected a port from 1 to 65535, found "${port}"`;
   }
   const twin = before.find((other) => other.host === host && Number(other.port) === Number(port));
-  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}`;
+  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}; choose another port`;
   const namesake = before.find((other) => id !== null && Number(other.id) === Number(id));
   return namesake === undefined ? null : `id ${id} is already taken by line ${namesake.lineNumber}`;
 }
@@ -131,6 +131,7 @@ function replicaCountMistake(count: number, f: number | null): string | null {
     const fitting = count % 2 === 1 ? `; add or remove lines, or use f = ${(count - 1) / 2}` : '';
     return `expected ${formatQuantity(2 * f + 1, 'line')}, one per replica (2f+1 with f = ${f}), ${found}${fitting}`;
   }
-  if (count % 2 === 0) return `expected an odd number of lines (2f+1 replicas survive f failures), ${found}`;
+  if (count % 2 === 0)
+    return `expected an odd number of lines (2f+1 replicas survive f failures), ${found}; add or remove a replica`;
   return count <= replicasMax ? null : `expected at most ${replicasMax} lines, ${found}`;
 }

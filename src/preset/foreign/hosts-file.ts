@@ -107,7 +107,7 @@ function addProcess(processes: HostsProcess[], words: readonly string[], lineNum
     return `expected a port from 1 to 65535, found "${port}"`;
   }
   const twin = processes.find((other) => other.port === Number(port));
-  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}`;
+  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}; choose another port`;
   const isClient = kind.toLowerCase() === 'cli';
   processes.push({ port: Number(port), isClient, lineNumber });
   return null;
