@@ -92,7 +92,11 @@ export function addHostsCommands(
     .command('hosts')
     .description('print an ssh script, or a Compose or Kubernetes file, that starts all replicas')
     .argument('<file>', 'file with a line "host port" for each replica')
-    .addOption(new Option('--print <tool>', 'the tool').choices(['ssh', 'compose', 'kubernetes']).makeOptionMandatory())
+    .addOption(
+      new Option('--print <tool>', 'the tool that will start the replicas')
+        .choices(['ssh', 'compose', 'kubernetes'])
+        .makeOptionMandatory(),
+    )
     .option('--key <file>', 'key file of the cluster')
     .action(async (file: string, options: Omit<HostsOptions, 'app'>) => {
       const { printDeployment } = await import('./hosts.js');

@@ -30,7 +30,7 @@ export function addCourseCommands(
     )
     .argument('[words...]', 'a role, an id and a config file, such as "acceptor 1 paxos.conf"; options may follow')
     .allowUnknownOption()
-    .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Words:\n  ')}`)
+    .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Arguments in detail:\n  ')}`)
     .action(async (words: readonly string[]) => {
       const { runCourseRole } = await import('./course.js');
       setExitCode(await runCourseRole([...words, ...globalOptionArguments(program)], process.env));

@@ -208,7 +208,8 @@ export function courseHelp(role: CourseRole | null): string {
       return `  ${`--${name} ${placeholder}`.padEnd(20)} ${about}${variable === null ? '' : ` [${variable}]`}\n`;
     });
   const call = role === null ? 'ROLE ID CONFIG' : `./${role}.sh ID CONFIG`;
-  return `usage: ${call} [OPTION...]\n\n${roleDescriptions[role ?? 'all']}\n\n${flags.join('')}`;
+  const legend = 'A name in brackets is an environment variable that sets the same option.\n';
+  return `usage: ${call} [OPTION...]\n\n${roleDescriptions[role ?? 'all']}\n\n${flags.join('')}\n${legend}`;
 }
 
 const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {

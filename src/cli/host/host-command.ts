@@ -71,7 +71,9 @@ const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color
 const withOwnDefault = (option: Option): Option =>
   option.attributeName() === 'logLevel'
     ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')
-    : option;
+    : option.attributeName() === 'headless'
+      ? new Option(option.flags, 'no dashboard: print warnings and a verdict')
+      : option;
 
 /** Maelstrom's logging flags. We accept them, and map each one to a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };

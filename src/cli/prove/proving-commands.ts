@@ -14,6 +14,9 @@ A preset describes a cluster, and a seed fixes all random choices of one run.
 --swarm adds random faults, and --quirk runs a deliberately broken Paxos.
 --strokes runs a random walk, which is explained below.
 
+A property is a rule that Paxos must never break, such as "no two nodes decide
+different values". A decree is one instance of Paxos: it decides one value.
+
 General options that also apply:
   --seed <number>    the seed to run (default: the preset's, or 1); the same
                      preset and seed always give the same run
@@ -259,7 +262,8 @@ General options that also apply:
 
 This command is a model checker for the code that the nodes run. If it finds a
 violation, it prints a run that leads there in the fewest steps, since it
-searches breadth first.
+searches breadth first. The depth in its report is the number of steps from the
+start to the farthest state that it visited.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.
@@ -343,7 +347,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       ]),
     )
     .option('--quirk <name>', 'explore a broken version of Paxos (see "paxos-tui gallery")')
-    .option('--states-max <n>', 'stop after this many states', wholeNumberParser(1, 1_000_000_000))
+    .option('--states-max <n>', 'stop soon after visiting this many states', wholeNumberParser(1, 1_000_000_000))
     .option('--cores <n>', 'number of cores to use (default: all)', wholeNumberParser(1, 64))
     .option('--out <file>', 'if a run violates a property, save it to this file as a scenario')
     .addHelpText('after', exploreHelpText)

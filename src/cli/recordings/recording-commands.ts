@@ -129,7 +129,8 @@ export function addRecordingCommands(
     .command('why')
     .description('explain why a value was chosen, or why none was')
     .argument('<file>', recordingArgument)
-    .argument('[decree]', 'number of the decree or slot (default: the last one that was decided)')
+    .argument('[decree]', 'which decision to explain: the number of a decree (one instance of Paxos) or of a slot in a log, ' +
+        'counting from 0 (default: the last one that was decided)')
     .addHelpText('after', whyHelpText)
     .action(async (file: string, decree: string | undefined) => {
       const { runWhyCommand } = await import('./why.js');
