@@ -139,7 +139,8 @@ describe('the summary', () => {
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
     const missing =
-      '25 of 26 coverage goals (situations worth testing) reached; ' + `not seen in any run: ${describeCoverageGoal('a duel')}`;
+      '25 of 26 coverage goals (situations worth testing) reached; ' +
+      `not seen in any run: ${describeCoverageGoal('a duel')}`;
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,

@@ -89,7 +89,12 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     null,
     ':4: expected an odd number of lines (2f+1 replicas survive f failures), found 4 lines; add or remove a replica',
   ],
-  ['a port twice', config.replace('21002', '21000'), 1, ':3: port 21000 is already taken by line 1; choose another port'],
+  [
+    'a port twice',
+    config.replace('21002', '21000'),
+    1,
+    ':3: port 21000 is already taken by line 1; choose another port',
+  ],
   ['a port out of range', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
   [
     'a word too many',

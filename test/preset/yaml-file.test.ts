@@ -95,12 +95,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '10: transport.colour: unknown key (known: type, ports)',
   ],
   ['a missing key', /title.*\n/, '', '1: title is missing; expected a title on one line, at most 200 characters'],
-  [
-    'a missing section',
-    /nodes.*\n/,
-    '',
-    '1: nodes is missing; expected a mapping with proposers, acceptors, learners',
-  ],
+  ['a missing section', /nodes.*\n/, '', '1: nodes is missing; expected a mapping with proposers, acceptors, learners'],
   ['a missing inner key', ', learners: 1', '', '3: nodes.learners is missing; expected a whole number from 1 to 64'],
   [
     'a client without a value',

@@ -68,12 +68,12 @@ type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
 
 /** Adapts a global option for `host --help`: --log-level has a different default here (see `logLevelOf`). */
-const withOwnDefault = (option: Option): Option =>
-  option.attributeName() === 'logLevel'
-    ? new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning')
-    : option.attributeName() === 'headless'
-      ? new Option(option.flags, 'no dashboard: print warnings and a verdict')
-      : option;
+function adaptedOption(option: Option): Option {
+  const name = option.attributeName();
+  if (name === 'headless') return new Option(option.flags, 'no dashboard: print warnings and a verdict');
+  if (name !== 'logLevel') return option;
+  return new Option(option.flags, option.description).choices(option.argChoices ?? []).default('warning');
+}
 
 /** Maelstrom's logging flags. We accept them, and map each one to a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };
@@ -106,7 +106,7 @@ export function addHostCommand(
       ...program.configureHelp(),
       showGlobalOptions: true,
       visibleGlobalOptions: () =>
-        program.options.filter((option) => generalOptions.includes(option.attributeName())).map(withOwnDefault),
+        program.options.filter((option) => generalOptions.includes(option.attributeName())).map(adaptedOption),
     })
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .option('--bin <file>', 'the program: a file, or a command in PATH')

@@ -262,8 +262,8 @@ General options that also apply:
 
 This command is a model checker for the code that the nodes run. If it finds a
 violation, it prints a run that leads there in the fewest steps, since it
-searches breadth first. The depth in its report is the number of steps from the
-start to the farthest state that it visited.
+searches breadth first. The depth in its report says how many steps from the
+start the search has come.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.

@@ -129,8 +129,11 @@ export function addRecordingCommands(
     .command('why')
     .description('explain why a value was chosen, or why none was')
     .argument('<file>', recordingArgument)
-    .argument('[decree]', 'which decision to explain: the number of a decree (one instance of Paxos) or of a slot in a log, ' +
-        'counting from 0 (default: the last one that was decided)')
+    .argument(
+      '[decree]',
+      'which decision to explain: the number of a decree (one instance of Paxos) or of a slot in a log, ' +
+        'counting from 0 (default: the last one that was decided)',
+    )
     .addHelpText('after', whyHelpText)
     .action(async (file: string, decree: string | undefined) => {
       const { runWhyCommand } = await import('./why.js');
