@@ -1,27 +1,20 @@
-/** Finds the decree, the nodes and the quorum replies that are involved in a violation. */
-import type { Violation } from '../checker/verdict/verdict.js';
-import { type Decree, decreeNumber, isSameBallot, type NodeId } from '../paxos/ballot.js';
+/** Finds the decree and the quorum replies that are involved in a violation. */
+import { subject, type Violation } from '../checker/verdict/verdict.js';
+import { type Decree, decreeNumber, isSameBallot } from '../paxos/ballot.js';
 import type { Message } from '../paxos/message.js';
 import type { StepRecord } from '../schema/trace.js';
 import { ballotsInMessage, decreeRangeOf } from '../views/diagram/row-text.js';
-import type { ClusterView } from '../views/trace/node-view.js';
 
-/** Returns the first slot or decree that the sentences of a violation name, or null. */
-export function decreeNamedBy({ text, evidence }: Violation): Decree | null {
-  const [, digits] = /\b(?:slot|decree) (\d+)/.exec([text, ...evidence.map((each) => each.text)].join('\n')) ?? [];
-  return digits === undefined ? null : decreeNumber(Number(digits));
+/** Returns the slot or decree that the checker gave with a violation's evidence, or null. */
+export function reportedDecreeOf({ evidence }: Violation): Decree | null {
+  const [slot] = evidence.flatMap((each) => each[subject]?.slot ?? []);
+  return slot === undefined ? null : decreeNumber(slot);
 }
 
 /** Returns the decree of the message that a step received, or null if the message covers no decree or several. */
 export function onlyDecreeOf({ input }: StepRecord): Decree | null {
   const range = input.type === 'message' ? decreeRangeOf(input.message) : null;
   return range?.count === 1 ? decreeNumber(range.first) : null;
-}
-
-/** Returns the nodes whose labels occur in a sentence. The "p1" in a ballot such as "2.p1" does not count. */
-export function nodesNamedIn(text: string, { nodes }: ClusterView): readonly NodeId[] {
-  const words = new Set(text.split(/[\s,:;()]+|\.(?= |$)/));
-  return [...nodes.values()].filter(({ label }) => words.has(label)).map(({ node }) => node);
 }
 
 const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];

@@ -4,13 +4,13 @@
  */
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import type { Judge } from '../checker/judge.js';
-import type { Verdict, Violation } from '../checker/verdict/verdict.js';
+import { subject, type Verdict, type Violation } from '../checker/verdict/verdict.js';
 import type { StoredRecords } from '../schema/session.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
 import type { EventLog, EventLogLine } from '../views/sentences/event-log.js';
 import type { TurningPoints } from '../views/trace/turning-points.js';
 import type { MessagesView, MessageView } from '../views/trace/messages.js';
-import { decreeNamedBy, isProposalOnRequest, nodesNamedIn, onlyDecreeOf, quorumReplyTest } from './evidence.js';
+import { isProposalOnRequest, onlyDecreeOf, quorumReplyTest, reportedDecreeOf } from './evidence.js';
 import { Milestones, DecreeIndex } from './event-index.js';
 import type { ClusterView } from '../views/trace/node-view.js';
 import type { SlotsView } from '../views/trace/slots.js';
@@ -50,7 +50,7 @@ export type EvidenceEvents = {
   /** `texts[i]` says what the event `proof[i]` shows. */
   readonly texts: readonly string[];
   readonly senders: readonly number[];
-  /** The nodes that act in these events, and the nodes named in the violation's evidence. */
+  /** The nodes that act in these events, and the nodes that the violation's evidence is about. */
   readonly nodes: readonly NodeId[];
   /** The decree or slot of the violation; null if it is not about one. */
   readonly decree: Decree | null;
@@ -238,14 +238,14 @@ export class Timeline {
     const texts: string[] = [];
     const senders: number[] = [];
     const nodes: NodeId[] = [];
-    let decree = decreeNamedBy(violation);
-    for (const { node, incarnation, sequence, atMs, text } of violation.evidence) {
+    let decree = reportedDecreeOf(violation);
+    for (const { node, incarnation, sequence, atMs, text, [subject]: about } of violation.evidence) {
       const event = this.#eventOfRecord({ node, incarnation, sequence }, this.eventAtTime(atMs));
       const record = event === null ? null : this.#records.recordAt(event);
       if (event === null || record === null) continue;
       proof.push(event);
       texts.push(text);
-      const named = nodesNamedIn(text, this.#folds.blockedReason.view);
+      const named = [...(about?.nodes ?? []), ...(node === null ? [] : [node])];
       nodes.push(...named);
       if (record.kind !== 'step') continue;
       decree ??= onlyDecreeOf(record);

@@ -1,36 +1,50 @@
-/** The dashboard finds the slot and the nodes of a violation in its sentences, so rewording must not change them. */
+/** The dashboard finds the slot and the nodes of a violation without reading its sentences. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createJudge } from '../../src/checker/judge.js';
+import type { Violation } from '../../src/checker/verdict/verdict.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
-import { decreeNamedBy, nodesNamedIn } from '../../src/timeline/evidence.js';
-import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { endRecordOf } from '../../src/sim/scenario/verdict.js';
+import { feedOf } from '../tui/scene.js';
 
-function replayGallery(name: string) {
+function replayGallery(name: string, property: string) {
   const text = readFileSync(new URL(`../../gallery/${name}.txt`, import.meta.url), 'utf8');
   const replay = replayScenario(text, createMachine);
   if (!replay.ok) throw new Error(replay.reason);
-  const [judge, view] = [createJudge(), createClusterView()];
-  for (const record of replay.trace) {
-    judge.fold(record);
-    view.fold(record);
-  }
-  return { violations: judge.verdict().violations, view };
+  const feed = feedOf([...replay.trace, endRecordOf(replay.trace)]);
+  const violation = feed.judge.verdict().violations.findLast((each) => each.property === property);
+  return { feed, violation: violation ?? expect.fail(`a violation of ${property} was expected`) };
+}
+
+/** Gives the violation sentences that name a wrong slot and a wrong node. */
+function reworded({ property, evidence: [first, second] }: Violation): Violation {
+  const text = 'c3 in slot 99';
+  return {
+    property,
+    text,
+    evidence: [
+      { ...first, text },
+      { ...second, text },
+    ],
+  };
 }
 
 test.each([
-  ['tells-each-value-once', 'all-learned', 0],
-  ['executes-again', 'linearizability', 2],
-  ['leads-after-snapshot', 'agreement', 0],
-])('in %s, the violation of %s is about slot %i', (name, property, slot) => {
-  const violation = replayGallery(name).violations.find((each) => each.property === property);
-  expect(violation && decreeNamedBy(violation)).toBe(slot);
+  ['tells-each-value-once', 'all-learned', 0, 'a2 l1 p1'],
+  ['fills-holes-early', 'safe-at', 2, 'r0 r1'],
+  ['leads-after-snapshot', 'agreement', 0, 'r0 r1 r2 r3 r4'],
+  ['counts-old-members', 'membership', 2, 'r0 r1'],
+  ['half-is-a-quorum', 'safe-at', 0, 'a4 a5 p1'],
+  ['proposes-again-unprepared', 'safe-at', 0, 'p0'],
+  ['founds-alone', 'membership', null, 'a1 a2 a3 p1'],
+])('in %s, the last violation of %s is about slot %s and %s', (name, property, slot, labels) => {
+  const { feed, violation } = replayGallery(name, property);
+  const { decree, nodes } = feed.timeline.eventsOfEvidence(reworded(violation));
+  expect(decree).toBe(slot);
+  expect(nodes.map((node) => feed.cluster.nodes.get(node)?.label).sort()).toEqual(labels.split(' '));
 });
 
-test('a node at the end of a sentence counts as named, but the node in a ballot does not', () => {
-  const { view } = replayGallery('forgets-promise');
-  const labels = (text: string) => nodesNamedIn(text, view).map((node) => view.nodes.get(node)?.label);
-  expect(labels('p0 has a promise from a2. It lacks one from a3.')).toEqual(['p0', 'a2', 'a3']);
-  expect(labels('a2 promised 2.p1.')).toEqual(['a2']);
+test('the slot and the nodes are not part of the JSON of a violation', () => {
+  const [first] = replayGallery('half-is-a-quorum', 'safe-at').violation.evidence;
+  expect(Object.keys(JSON.parse(JSON.stringify(first)))).toEqual(['node', 'incarnation', 'sequence', 'atMs', 'text']);
 });

@@ -1,5 +1,6 @@
 /** The reducer: keys become actions, and actions become new states and requests. */
 import { beforeAll, describe, expect, test } from 'vitest';
+import { subject } from '../../src/checker/verdict/verdict.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import { reduce } from '../../src/tui/reduce.js';
@@ -82,7 +83,7 @@ test('the state of a run is reset when another run opens, or the user leaves or 
 });
 
 test('y on the page of a violation explains the violated decree, not the current one', () => {
-  const seen = { node: null, incarnation: 0, sequence: 0, atMs: 0, text: 'x was chosen' };
+  const seen = { node: null, incarnation: 0, sequence: 0, atMs: 0, text: 'x was chosen', [subject]: { slot: 3 } };
   const violations = [{ property: 'agreement', text: 'two values in decree 3', evidence: [seen, seen] }] as const;
   const violated = { ...facts, verdict: { ...facts.verdict, violations, violationCount: 1 } };
   const { state } = press({ ...run, overlay: { type: 'violation', index: 0 } }, violated, 'y');

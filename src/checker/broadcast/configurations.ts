@@ -16,7 +16,7 @@ import type { PersistRecord } from '../../paxos/effect.js';
 import { formatList } from '../../views/words/words.js';
 import {
   type Violations,
-  configurationWords,
+  configurationEvidence,
   evidence,
   type EvidenceRecord,
   quorumAnswersText,
@@ -92,12 +92,12 @@ export class ConfigurationChecker {
     const text =
       `${label} replaces configuration ${before.configuration.number} with configuration ` +
       `${configuration.number}, ${why}`;
-    const first = evidence(before.origin, `${label} had stored ${this.#words(before.configuration)}`);
+    const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
       text,
       first,
-      evidence(origin, `${label} stored ${this.#words(configuration)}`),
+      configurationEvidence(this.violations, origin, `${label} stored`, configuration),
     );
   }
 
@@ -117,7 +117,12 @@ export class ConfigurationChecker {
     );
     const charge = (flaw: string): void => {
       const what = `configuration ${configuration.number} is invalid: ${flaw}`;
-      this.violations.addViolation('membership', what, evidence(origin, `this is ${this.#words(configuration)}`), told);
+      this.violations.addViolation(
+        'membership',
+        what,
+        configurationEvidence(this.violations, origin, 'this is', configuration),
+        told,
+      );
     };
     if (!this.#inForce.has(configuration.number)) {
       // Only the first configuration with this number is checked here. `Configurations` in log/acceptors.ts reports a
@@ -176,11 +181,12 @@ export class ConfigurationChecker {
     if (members.length - missing.length >= quorums.phase1) return;
     const who = `${this.#names(missing)} had not stored it`;
     const text = `configuration ${number} is used although ${who}`;
-    this.violations.addMissingEvent('membership', text, evidence(origin, who), told);
-  }
-
-  #words(configuration: MemberConfiguration): string {
-    return configurationWords(this.violations, configuration);
+    this.violations.addMissingEvent(
+      'membership',
+      text,
+      evidence(origin, who, { nodes: missing.map(({ node }) => node) }),
+      told,
+    );
   }
 
   #names(members: readonly Member[]): string {

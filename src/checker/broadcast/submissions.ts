@@ -88,7 +88,7 @@ export class SubmittedValues {
 
   recordDeliveredValue({ session, sequence, value, slot, origin }: DeliveredValue): void {
     const submission = this.#sessions.get(session)?.get(sequence);
-    const told = evidence(origin, `${quoteBytes(value)} is decided in slot ${slot}`);
+    const told = evidence(origin, `${quoteBytes(value)} is decided in slot ${slot}`, { slot });
     if (submission === undefined) {
       const found = `slot ${slot} contains ${quoteBytes(value)}`;
       if (this.isSubmitterUnknown(found)) return;

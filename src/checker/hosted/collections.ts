@@ -58,13 +58,16 @@ abstract class FinalReadChecker implements WorkloadChecker {
         this.violations.addUnknownReason(text); // This proves nothing: the node may be slow, and still have all data.
         continue;
       }
-      const last = evidence(read.completion?.origin ?? read.callOrigin, `the final read at ${label(read.node)}`);
+      const last = evidence(read.completion?.origin ?? read.callOrigin, `the final read at ${label(read.node)}`, {
+        nodes: [read.node],
+      });
       const before =
         other === null
           ? evidence(read.callOrigin, `${label(read.client)} asked ${label(read.node)} for it`)
           : evidence(
               other.completion?.origin ?? other.callOrigin,
               `${label(other.node)} acknowledged ${shortenedText(canonicalJson(other.request))}`,
+              { nodes: [other.node] },
             );
       this.violations.addViolation(this.property, text, before, last);
     }
@@ -103,6 +106,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
     const asked = evidence(
       read.callOrigin,
       `${this.violations.label(read.client)} asked ${this.violations.label(read.node)}`,
+      { nodes: [read.node] },
     );
     this.violations.addNeverReportedEvent('nothing-invented', text, asked, evidence(read.completion.origin, text));
   }

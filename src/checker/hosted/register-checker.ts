@@ -87,7 +87,9 @@ export class RegisterChecker implements WorkloadChecker {
     const proof = shortestCounterexample(accesses, finding.until);
     const told = proof.map((access) => {
       const { completion, callOrigin } = access.operation;
-      return evidence(completion?.origin ?? callOrigin, describeAccess(access, label));
+      return evidence(completion?.origin ?? callOrigin, describeAccess(access, label), {
+        nodes: [access.operation.node],
+      });
     });
     const [alone] = proof;
     if (told.length === 1 && alone !== undefined) {

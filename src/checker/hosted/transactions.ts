@@ -271,7 +271,7 @@ export class TransactionChecker implements WorkloadChecker {
     this.violations.addNeverReportedEvent(
       'nothing-invented',
       `${who} ${what}`,
-      evidence(reader.callOrigin, `${who} asked ${where}`),
+      evidence(reader.callOrigin, `${who} asked ${where}`, { nodes: [reader.node] }),
       evidence(reader.answerOrigin ?? reader.callOrigin, `${where} answered`),
     );
   }
@@ -291,6 +291,7 @@ export class TransactionChecker implements WorkloadChecker {
       evidence(
         transaction.answerOrigin ?? transaction.callOrigin,
         `T${place + 1} ${this.#describe(transaction, keys)}`,
+        { nodes: [transaction.node] },
       ),
     );
     if (first === undefined) return;

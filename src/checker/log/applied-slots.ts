@@ -110,6 +110,7 @@ export class AppliedSlots {
       const first = evidence(
         before?.historyOrigin ?? origin,
         `the decided log up to slot ${slot - 1} has the checksum ${hexDigest(known)}`,
+        { slot: slot - 1 },
       );
       const second = evidence(origin, `the snapshot was made from a log with the checksum ${hexDigest(history)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
@@ -182,7 +183,12 @@ export class AppliedSlots {
       const label = this.violations.label(node);
       const text = `${label} applies slot ${slot}, but should apply slot ${next} next`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
-      this.violations.addMissingEvent('total-order', text, first, evidence(origin, `${label} applied slot ${slot}`));
+      this.violations.addMissingEvent(
+        'total-order',
+        text,
+        first,
+        evidence(origin, `${label} applied slot ${slot}`, { slot }),
+      );
     }
     if (replica === undefined) this.#byNode.set(node, { nextSlot: (slot + 1) as Slot, origin });
     else {
@@ -204,7 +210,7 @@ export class AppliedSlots {
       firstAppliedBy.origin,
       `${this.violations.label(firstAppliedBy.node)} applied ${words(firstAppliedBy.digest)}`,
     );
-    const second = evidence(origin, `${this.violations.label(node)} applied ${words(digest)}`);
+    const second = evidence(origin, `${this.violations.label(node)} applied ${words(digest)}`, { slot });
     this.violations.addViolation('agreement', text, first, second);
   }
 
@@ -244,7 +250,7 @@ export class AppliedSlots {
         origin,
         `other nodes had applied ${known} in this slot (the checker no longer has the value itself)`,
       );
-      const second = evidence(origin, `${this.violations.label(node)} applied ${other}`);
+      const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);
     } else if (remains.historyHash !== history)
       this.#reportOtherHistory(slot, remains.historyHash, null, node, history, origin);
@@ -275,6 +281,7 @@ export class AppliedSlots {
     return evidence(
       origin,
       `the log of ${this.violations.label(node)} up to slot ${slot} has the checksum ${hexDigest(history)}`,
+      { slot },
     );
   }
 }

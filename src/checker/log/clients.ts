@@ -167,7 +167,7 @@ export class ClientChecker {
       'validity',
       text,
       first,
-      evidence(origin, `the invalid value was decided in slot ${slot}`),
+      evidence(origin, `the invalid value was decided in slot ${slot}`, { slot }),
     );
   }
 
@@ -189,7 +189,7 @@ export class ClientChecker {
       'validity',
       text,
       first,
-      evidence(origin, `${request} appears again in slot ${slot}, but now as "${now}"`),
+      evidence(origin, `${request} appears again in slot ${slot}, but now as "${now}"`, { slot }),
     );
   }
 
@@ -243,7 +243,9 @@ export class ClientChecker {
       const label = this.violations.label(asked.client);
       const wrong = `${label} got "${answer.result}" for ${what}, but executing it in slot ${slot} gives "${result}"`;
       const text = `${wrong}${determinismHint(this.app)}`;
-      const first = evidence(executed.origin, `the command was executed in slot ${slot} with the result "${result}"`);
+      const first = evidence(executed.origin, `the command was executed in slot ${slot} with the result "${result}"`, {
+        slot,
+      });
       this.violations.addViolation('executed-once', text, first, this.#answeredEvidence(asked, answer));
     }
     this.#realTime.addOperation(createOrderedOperation(slot * 2 + 1, asked, answer));
@@ -284,7 +286,7 @@ export class ClientChecker {
     const text =
       `${label} got ${what}. The replica answered after applying everything before slot ${first.slot}. ` +
       `At that point, the correct result was "${results[0]}"`;
-    const before = evidence(first.origin, `when it answered the read, ${applied}`);
+    const before = evidence(first.origin, `when it answered the read, ${applied}`, { slot: first.slot });
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
@@ -375,7 +377,10 @@ export class ClientChecker {
   }
 
   #appliedEvidence({ node, origin, slot, command }: ReplayedCommand) {
-    return evidence(origin, `${this.violations.label(node)} applied "${command.operation}" in slot ${slot}`);
+    return evidence(origin, `${this.violations.label(node)} applied "${command.operation}" in slot ${slot}`, {
+      slot,
+      nodes: [node],
+    });
   }
 
   #answeredEvidence({ client }: ClientOperation, { origin, result }: ReceivedAnswer) {

@@ -12,7 +12,7 @@ import {
   evidence,
   type EvidenceRecord,
   batchOrDigestText,
-  configurationWords,
+  configurationEvidence,
   quorumAnswersText,
   slotProposalText,
 } from '../verdict/violations.js';
@@ -138,9 +138,9 @@ export class LogProperties {
   ): void {
     const words = (): string =>
       slotProposalText(batchOrDigestText(digest, text), slot, this.violations.ballotText(ballot));
-    this.acceptors.recordAccepted(acceptor, ballot, words, origin);
+    this.acceptors.recordAccepted(acceptor, ballot, slot, words, origin);
     if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
-      this.#reportVoteOfNonMember(acceptor, words(), origin);
+      this.#reportVoteOfNonMember(acceptor, slot, words(), origin);
       return;
     }
     this.recordVote(acceptor, ballot, slot, digest, text, origin);
@@ -273,7 +273,7 @@ export class LogProperties {
     return this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
   }
 
-  #reportVoteOfNonMember(acceptor: Acceptor, words: string, origin: EvidenceRecord): void {
+  #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
     const text =
       `${label} accepts ${words}, but it is not a member. ` +
@@ -282,6 +282,7 @@ export class LogProperties {
       origin,
       'a node may vote only if the cluster has registered its disk. ' +
         `The current disk of ${label} (id ${acceptor.disk}) was never registered`,
+      { slot, nodes: [acceptor.node] },
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }
@@ -310,6 +311,7 @@ export class LogProperties {
     const first = evidence(
       origin,
       `the members of configuration ${configuration.number} vote on slot ${history.slot}, and ${label} is not a member`,
+      { slot: history.slot, nodes: [acceptor.node] },
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
   }
@@ -325,12 +327,17 @@ export class LogProperties {
       quorums.phase1 === sizes.phase1 &&
       quorums.phase2 === sizes.phase2;
     if (isWanted) return;
-    const actual = configurationWords(this.violations, configuration);
-    const told = evidence(origin, `${this.violations.label(node)} started with ${actual}`);
+    const told = configurationEvidence(
+      this.violations,
+      origin,
+      `${this.violations.label(node)} started with`,
+      configuration,
+    );
     const who = formatList(wanted.map((each) => this.violations.label(each)));
     const first = evidence(
       origin,
       `the preset asks for the members ${who}, with quorums of ${quorumAnswersText(sizes)}`,
+      { nodes: wanted },
     );
     this.violations.addViolation(
       'membership',
@@ -350,7 +357,7 @@ export class LogProperties {
     const words = (each: number): string => batchOrDigestText(each, known.textDigest === each ? known.valueText : null);
     const label = this.violations.label(node);
     const text = `${label} applies ${words(digest)} in slot ${known.slot}, but ${words(chosen.digest)} was chosen`;
-    const second = evidence(origin, `${label} applied ${words(digest)} in slot ${known.slot}`);
+    const second = evidence(origin, `${label} applied ${words(digest)} in slot ${known.slot}`, { slot: known.slot });
     this.violations.addViolation('agreement', text, this.chosenValues.quorumEvidence(known, chosen), second);
   }
 }

@@ -137,7 +137,9 @@ export class PromiseCrossCheck {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
     const ballotText = this.violations.ballotText(ballot);
     const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
-    const first = evidence(origin, `the recording does not show that ${whose} promised ${ballotText}`);
+    const first = evidence(origin, `the recording does not show that ${whose} promised ${ballotText}`, {
+      nodes: [acceptor.node],
+    });
     this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
   }
 }
@@ -275,7 +277,7 @@ export class PendingQuorums {
     const of = candidates.filter((candidate) => candidate.digest === digest);
     const outside = of.find(({ voters }) => voters.length >= phase2);
     const label = this.violations.label(node);
-    const second = evidence(origin, `${label} applied ${value} in slot ${slot}`);
+    const second = evidence(origin, `${label} applied ${value} in slot ${slot}`, { slot });
     const leading = of.reduce((a, b) => (b.voters.length > (a?.voters.length ?? -1) ? b : a), of[0]);
     const first =
       leading === undefined

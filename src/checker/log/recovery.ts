@@ -211,7 +211,7 @@ function judgeVotesOnDisk(
     const votedBallot = logProperties.violations.ballotText(vote.ballot);
     const what = slotProposalText(batchOrDigestText(vote.digest, valueTextOf(history, vote.digest)), slot, votedBallot);
     const text = `${label} ${verb} that it accepted ${what}`;
-    const first = evidence(vote.origin, `${label} had accepted ${what}`);
+    const first = evidence(vote.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
     const holds = isOther
       ? `its disk contains ${batchOrDigestText(0, kept?.value ?? '')} in that slot instead`
       : 'its disk has neither that vote nor a snapshot that covers the slot';
@@ -231,7 +231,7 @@ function reportWrongDecision(
   const words = `${batchOrDigestText(0, told)} as decided in slot ${history.slot}`;
   const right = batchOrDigestText(chosen.digest, valueTextOf(history, chosen.digest));
   const text = `${violations.label(node)} stores ${words}, but ${right} is chosen`;
-  const second = evidence(origin, `its disk contained ${words}`);
+  const second = evidence(origin, `its disk contained ${words}`, { slot: history.slot });
   violations.addViolation('agreement', text, chosenValues.quorumEvidence(history, chosen), second);
 }
 

@@ -283,11 +283,13 @@ export class ChosenValues {
 
   quorumEvidence(history: SlotHistory, candidate: Candidate): Evidence {
     const { ballot, digest, origin, voters, lastVote, votesAtLastVote } = candidate;
-    const who = formatList(voters.slice(0, votesAtLastVote).map(({ node }) => this.violations.label(node)));
+    const nodes = voters.slice(0, votesAtLastVote).map(({ node }) => node);
+    const who = formatList(nodes.map((node) => this.violations.label(node)));
     const what = `${this.#words(history, digest)} in ballot ${this.violations.ballotText(ballot)}`;
     return evidence(
       lastVote ?? origin,
       voters.length === 0 ? `nobody had accepted ${what}` : `${who} had accepted ${what}`,
+      { slot: history.slot, nodes },
     );
   }
 
@@ -311,7 +313,7 @@ export class ChosenValues {
     { ballot, digest, origin }: Pick<Candidate, 'ballot' | 'digest' | 'origin'>,
   ): Evidence {
     const what = `ballot ${this.violations.ballotText(ballot)} carried ${this.#words(history, digest)}`;
-    return evidence(origin, `${what} in slot ${history.slot}`);
+    return evidence(origin, `${what} in slot ${history.slot}`, { slot: history.slot });
   }
 
   #words(history: SlotHistory, digest: number): string {

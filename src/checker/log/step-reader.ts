@@ -205,7 +205,7 @@ function judgePromiseReport(
     violations.addMissingEvent(
       'safe-at',
       text,
-      evidence(record, `the recording does not show that ${label} accepted this proposal`),
+      evidence(record, `the recording does not show that ${label} accepted this proposal`, { slot }),
       sent,
     );
   }
@@ -257,7 +257,7 @@ function judgeHiddenVotes(
       const what = slotProposalText(batchOrDigestText(candidate.digest, history.valueText), slot, acceptedBallot);
       const promisedBallot = logProperties.violations.ballotText(ballot);
       const text = `${label} accepted ${what}, but fails to report this in its promise for ballot ${promisedBallot}`;
-      const first = evidence(candidate.origin, `${label} had accepted ${what}`);
+      const first = evidence(candidate.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
     }
@@ -300,7 +300,7 @@ function judgeVoteSent(
     const label = violations.label(record.node);
     const claim = `${label} announces that it accepted ballot ${violations.ballotText(ballot)} in slot ${slot}`;
     const text = `${claim}, but has not stored this vote on its disk`;
-    const before = evidence(record, `the recording does not show that ${label} stored this vote`);
+    const before = evidence(record, `the recording does not show that ${label} stored this vote`, { slot });
     const after = evidence(record, `${label} voted for ${violations.ballotText(ballot)} in slot ${slot}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;

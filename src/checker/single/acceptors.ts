@@ -355,7 +355,9 @@ function promisedEvidence(
   const acceptor = node ?? origin.node;
   const who = acceptor === null ? 'it' : violations.label(acceptor);
   const heard = origin.node === acceptor ? '' : ` (received by ${labelOfOrigin(violations, origin)})`;
-  return evidence(origin, `${who} promised ${violations.ballotText(value)}${heard}`);
+  return evidence(origin, `${who} promised ${violations.ballotText(value)}${heard}`, {
+    nodes: acceptor === null ? [] : [acceptor],
+  });
 }
 
 const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: EvidenceRecord): Evidence =>

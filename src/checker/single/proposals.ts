@@ -32,8 +32,8 @@ export function judgeDecision(
     violations.addViolation(
       'integrity',
       text,
-      decidedEvidence(violations, node, own),
-      decidedEvidence(violations, node, { value, origin }),
+      decidedEvidence(violations, history.decree, node, own),
+      decidedEvidence(violations, history.decree, node, { value, origin }),
     );
   }
   const first = history.firstDecision;
@@ -63,14 +63,15 @@ function reportDisagreement(
 ): void {
   const text = `two values are decided in decree ${decree}: ${first.value} and ${second.value}`;
   const before = evidence(first.origin, `${labelOrSupervisor(violations, first.origin.node)} decided ${first.value}`);
-  violations.addViolation('agreement', text, before, decidedEvidence(violations, node, second));
+  violations.addViolation('agreement', text, before, decidedEvidence(violations, decree, node, second));
 }
 
 const decidedEvidence = (
   violations: Violations,
+  slot: number,
   node: NodeId,
   { value, origin }: ValueWithEvidence<string>,
-): Evidence => evidence(origin, `${violations.label(node)} decided ${value}`);
+): Evidence => evidence(origin, `${violations.label(node)} decided ${value}`, { slot, nodes: [node] });
 
 const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
   node === null ? 'the supervisor' : violations.label(node);
@@ -108,7 +109,7 @@ export function judgeBallot(
   const ballot = violations.ballotText(proposal.ballot);
   const values = `${known.proposal.value} and ${proposal.value}`;
   const text = `ballot ${ballot} of decree ${history.decree} carries two values: ${values}`;
-  const first = evidence(known.origin, `${ballot} carried ${known.proposal.value}`);
+  const first = evidence(known.origin, `${ballot} carried ${known.proposal.value}`, { slot: history.decree });
   violations.addViolation('one-value-per-ballot', text, first, evidence(origin, `${ballot} carried ${proposal.value}`));
   return null;
 }
@@ -135,7 +136,8 @@ export function countVote(
     // `reportDisagreement` uses the same text. So the violation reads the same whether the votes or the decisions are
     // reported first.
     const text = `two values are decided in decree ${history.decree}: ${values}`;
-    violations.addViolation('agreement', text, quorumEvidence(violations, chosen), quorumEvidence(violations, ballot));
+    const first = quorumEvidence(violations, history.decree, chosen);
+    violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
   }
 }
 
@@ -153,11 +155,12 @@ function judgeHigherBallot(
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
   const text = `${what} is proposed in decree ${decree}, although ${lower}`;
   const second = evidence(other.origin, `${violations.ballotText(ballot)} carried ${value}`);
-  violations.addViolation('safe-at', text, quorumEvidence(violations, chosen), second);
+  violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
 
 function quorumEvidence(
   violations: Violations,
+  slot: number,
   { proposal, origin, voters, quorumCompletedBy }: BallotHistory,
 ): Evidence {
   const quorum = [...voters].slice(0, violations.quorum.phase2);
@@ -165,6 +168,7 @@ function quorumEvidence(
   return evidence(
     quorumCompletedBy ?? origin,
     `${who} had accepted ${violations.ballotText(proposal.ballot)} = ${proposal.value}`,
+    { slot, nodes: quorum },
   );
 }
 
@@ -188,9 +192,10 @@ export function judgeQuorum(
   const claim = `${violations.label(node)} treats ${what} as chosen`;
   const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
   const count = `${few} accepted it, and a quorum needs ${violations.quorum.phase2}`;
-  const voters = isSame ? [...ballot.voters].map((voter) => violations.label(voter)).join(', ') : '';
+  const nodes = isSame ? [...ballot.voters] : [];
+  const voters = nodes.map((voter) => violations.label(voter)).join(', ');
   const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;
-  const first = evidence(ballot?.origin ?? origin, accepted);
+  const first = evidence(ballot?.origin ?? origin, accepted, { slot: history.decree, nodes });
   violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
 }
 
@@ -208,7 +213,7 @@ export function judgeReceivedDecision(
   const what = `${value} was decided in decree ${history.decree}`;
   const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
-  const second = evidence(origin, `${violations.label(node)} learned ${value}`);
+  const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
 }
 
@@ -263,6 +268,7 @@ export function judgeProposal(
   const first = evidence(
     origin,
     heard === '' ? 'it had received no promise' : `it had received promises from ${heard}`,
+    { slot: history.decree, nodes: [...promises.keys()] },
   );
   violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
 }
@@ -344,7 +350,12 @@ export class ValidityChecker {
     const text = `${value} is ${what} in decree ${decree}, but no client submitted it`;
     const submissions = [...history.submittedValues].slice(0, 8).join(', ');
     const known = submissions === '' ? 'no client had submitted anything' : `clients had submitted ${submissions}`;
-    this.violations.addMissingEvent('validity', text, evidence(origin, `${value} is ${what}`), evidence(origin, known));
+    this.violations.addMissingEvent(
+      'validity',
+      text,
+      evidence(origin, `${value} is ${what}`, { slot: decree }),
+      evidence(origin, known),
+    );
   }
 
   get unknownReasons(): Iterable<string> {

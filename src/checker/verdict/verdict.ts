@@ -27,6 +27,17 @@ export type PropertyName =
   | HostedPropertyName
   | CoursePropertyName;
 
+/** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
+export type EvidenceSubject = {
+  /** The slot or decree of the violation. It is enough that one piece of its evidence gives it. */
+  readonly slot?: number | undefined;
+  /** The nodes involved, such as the members of a quorum. The node of the record itself counts anyway. */
+  readonly nodes?: readonly NodeId[];
+};
+
+/** The key of an `EvidenceSubject`. It is a symbol so that JSON output, which prints violations whole, omits it. */
+export const subject = Symbol('subject');
+
 /** A record of the trace, and a sentence about what it shows. */
 export type Evidence = {
   readonly node: NodeId | null;
@@ -34,6 +45,7 @@ export type Evidence = {
   readonly sequence: number;
   readonly atMs: number;
   readonly text: string;
+  readonly [subject]?: EvidenceSubject;
 };
 
 export type Violation = {

@@ -3,7 +3,7 @@ import type { AppName } from '../../paxos/app.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
-import type { Evidence, PropertyName, Violation } from './verdict.js';
+import { type Evidence, type EvidenceSubject, type PropertyName, subject, type Violation } from './verdict.js';
 import { batchWords } from '../../views/words/log-words.js';
 import { commandsOf } from '../../paxos/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -11,7 +11,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { getOrAdd } from '../../paxos/update.js';
 
 /** Identifies the record that shows a fact. The other fields of the record are not kept. */
-export type EvidenceRecord = Omit<Evidence, 'text'>;
+export type EvidenceRecord = Omit<Evidence, 'text' | typeof subject>;
 
 /** Maximum number of violations that are kept. The first one of each property is always kept, and all are counted. */
 const defaultViolationsMax = 20;
@@ -144,12 +144,10 @@ export const compactEvidence = ({ node, incarnation, sequence, atMs }: EvidenceR
   atMs,
 });
 
-export const evidence = ({ node, incarnation, sequence, atMs }: EvidenceRecord, text: string): Evidence => ({
-  node,
-  incarnation,
-  sequence,
-  atMs,
+export const evidence = (origin: EvidenceRecord, text: string, about: EvidenceSubject = {}): Evidence => ({
+  ...compactEvidence(origin),
   text,
+  [subject]: about,
 });
 
 /** Creates a sentence about missing reports of a node or of the supervisor. */
@@ -196,7 +194,7 @@ export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
   `${formatQuantity(phase1, 'promise')} and ${formatQuantity(phase2, 'vote')}`;
 
 /** Describes a configuration in full, so that the reader can see where two configurations differ. */
-export function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
+function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
   const { number, from, members, quorums } = configuration;
   const each = members.map(
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
@@ -206,6 +204,17 @@ export function configurationWords(violations: Violations, configuration: Member
     `and its members are ${formatList(each)}`
   );
 }
+
+/** Returns evidence that describes a configuration. `start` begins the sentence, as in "r0 has". */
+export const configurationEvidence = (
+  violations: Violations,
+  origin: EvidenceRecord,
+  start: string,
+  configuration: MemberConfiguration,
+): Evidence =>
+  evidence(origin, `${start} ${configurationWords(violations, configuration)}`, {
+    nodes: configuration.members.map(({ node }) => node),
+  });
 
 /** Cuts a long operation or result. */
 export const shortenedText = (text: string): string =>

@@ -13,7 +13,7 @@ import type { MessageView } from '../../views/trace/messages.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
-import { decreeNamedBy } from '../../timeline/evidence.js';
+import { reportedDecreeOf } from '../../timeline/evidence.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import type { Timeline } from '../../timeline/timeline.js';
 import type { DecisionReasons } from '../../timeline/why-decided.js';
@@ -133,7 +133,7 @@ export function nodeLabelIn(facts: RunFacts, id: NodeId): string {
 
 /** The decree or slot that a violation is about; null if there is none. */
 export const decreeOfViolation = (violation: Violation, { events }: RunFacts): Decree | null =>
-  decreeNamedBy(violation) ?? events.eventsOfEvidence(violation).decree;
+  reportedDecreeOf(violation) ?? events.eventsOfEvidence(violation).decree;
 
 /** Finds a node by its label ("a4") or its id ("4"). */
 export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
