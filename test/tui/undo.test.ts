@@ -144,6 +144,13 @@ test('heal removes network faults, and keeps the faults of nodes', () => {
   expect(inForce(run)).toEqual(['cut p0 -> a3', 'partition p0 | p1', 'lie a2']);
 });
 
+test('a notice that begins with a node keeps its label in lower case', () => {
+  const run = new FaultyRun();
+  run.command('lie a2');
+  run.command('honest a2');
+  expect(run.state.notice?.text).toMatch(/^a2 has an honest disk\./);
+});
+
 test('commands that are malformed or have nothing to act on are refused', () => {
   const run = new FaultyRun();
   for (const [text, reason] of [

@@ -141,7 +141,7 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
   const text = `${nodeLabelIn(facts, node)} ${nodeFaultStateText(after)}`;
   const view = nodeOf(facts, node);
   const before = view === null ? inactiveFaultOf(after.type) : currentNodeFault(after.type, view);
-  const doneText = isActiveFault(after) ? `In force: ${text}.` : asSentence(text);
+  const doneText = isActiveFault(after) ? `In force: ${text}.` : `${text}.`;
   return { type: 'request', request, doneText, undoableChange: { type: 'within', text, node, before, after } };
 }
 
