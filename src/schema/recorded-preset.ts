@@ -75,7 +75,7 @@ const clusterLayout = v.pipe(
       }),
     ),
     course: v.exactOptional(v.object({ acceptorsMax: v.pipe(v.number(), v.integer(), v.minValue(1)) })),
-  }),
+  } satisfies Record<keyof ClusterLayout, unknown>),
   // The cast is needed because the ids are still plain numbers here, not the branded type `NodeId`.
   v.check((value) => hasVoters(value as unknown as ClusterLayout), 'a cluster without acceptors'),
 );
