@@ -75,7 +75,7 @@ export const openNextDecree: ScreenCommand = {
   doneText: 'Started the next decree, a new instance of Paxos.',
 };
 
-export const runKeys: KeySection = {
+const controlKeys: KeySection = {
   heading: 'Run',
   scopes: ['run'],
   rows: [
@@ -130,6 +130,14 @@ export const runKeys: KeySection = {
       effect: startAgain,
       whyUnavailable: mayRestartRun,
     },
+  ],
+};
+
+/** These keys also work while a page is open, since some tasks of the tour end on a page. */
+const adjacentTargetKeys: KeySection = {
+  heading: 'Run',
+  scopes: ['run', 'pages'],
+  rows: [
     {
       keys: '] ctrl-n',
       hint: 'next',
@@ -145,6 +153,13 @@ export const runKeys: KeySection = {
       effect: (state, facts) => openAdjacentTarget(state, facts, -1),
       whyUnavailable: mayRestartRun,
     },
+  ],
+};
+
+const wholeRunKeys: KeySection = {
+  heading: 'Run',
+  scopes: ['run'],
+  rows: [
     {
       keys: 'P',
       hint: 'home',
@@ -166,6 +181,8 @@ export const runKeys: KeySection = {
     },
   ],
 };
+
+export const runKeys: readonly KeySection[] = [controlKeys, adjacentTargetKeys, wholeRunKeys];
 
 /** Limits for the playback speed, as factors. */
 const [slowest, quickest] = [1 / 16, 64];
@@ -255,7 +272,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
       : (state.guide?.neighbours?.[direction] ?? adjacentTarget(home, openedTarget, direction));
   if (next === null) return transitionTo(state);
   if (next.type === 'step' && direction === 1 && continuesGame(state, next.name))
-    return transitionTo(withTourStep({ ...state, openedTarget: next }, next.name, next.film));
+    return transitionTo(withTourStep({ ...state, openedTarget: next, overlay: null }, next.name, next.film));
   // A tour step or a challenge is easy to start again, so its processes are ended without asking the user.
   return openedTarget.type === 'step'
     ? transitionTo(state, { type: 'open', to: next })

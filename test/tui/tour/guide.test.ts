@@ -65,6 +65,14 @@ test('the header gives no advice that a lecture would refuse', () => {
   expect(headerSentence(opened, stuck).text).not.toContain('propose one');
 });
 
+test.each([']', '['])('%s opens another step of the tour while the certificate is shown', (name) => {
+  const overlay = { type: 'certificate', decree: null, offset: 0 } as const;
+  const page: State = { ...opened, guide: null, openedTarget: { type: 'step', name: 'one-dies' }, overlay };
+  const action = actionForKey({ type: 'key', name, text: null }, page, facts);
+  if (action === null) expect.fail(`${name} does nothing`);
+  expect(reduce(page, action, facts).commands).toMatchObject([{ type: 'open', to: { type: 'step' } }]);
+});
+
 test('the steps of a scenario are counted without a comma', () => {
   expect(formatGuide({ ...guide, title: 'Step' }, 100, 1).label).toBe(' Step 1 of 3 ');
 });
