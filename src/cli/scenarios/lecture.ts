@@ -116,7 +116,8 @@ async function playRun(
   const overrides = settings.map((line) => line.replace(/: */, '='));
   const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });
   if (!loaded.ok) return loaded.reason;
-  const { preset } = loaded;
+  // The simulation runs at the headless pace. Its record must say so, or the screen would stretch every countdown.
+  const preset = { ...loaded.preset, pace: loaded.preset.headlessPace ?? 'full' };
   const records: TraceRecord[] = [];
   const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs)) + afterLastFaultMs;
   const onRecord = (record: TraceRecord): void => void records.push(record);
