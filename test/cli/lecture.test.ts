@@ -24,7 +24,7 @@ const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegE
     8: />accept 1.p0.*>rejected 1.p0/s,
   },
   leader: {
-    1: />leads at 1.r0/,
+    1: />leads with ballot 1.r0/,
     2: />gets ok/,
     3: />down<.*>killed/s,
     5: />promise 2.r2/,
@@ -68,6 +68,12 @@ test.each([
   expect(played.reason.replace(file, 'x.txt')).toEqual(
     typeof reason === 'string' ? reason : expect.stringMatching(reason),
   );
+});
+
+test('the run of a preset records the pace at which it was simulated', async () => {
+  const played = await readLecture('leader', installation);
+  if (!played.ok) expect.fail(played.reason);
+  expect(played.lecture.steps[0]?.records[0]).toMatchObject({ preset: { pace: 'full' } });
 });
 
 test('the error for an unknown name lists the existing lectures', async () => {

@@ -66,7 +66,7 @@ describe('a screen of an atomic broadcast', () => {
     const text = textOf(stateAt(80, 24));
     expect(text).toMatch(/ same order +OK +200 lines identical at l1 and l2/);
     expect(text).toMatch(/ only proposed +OK +200 of 200 learned values were proposed/);
-    expect(text).toMatch(/ all learned +OK +l1 200, l2 200 of 200 values/);
+    expect(text).toMatch(/ all learned +OK +l1 has 200 of 200 values, l2 has 200/);
     expect(textOf(stateAt(80, 20))).toContain('same order: OK');
   });
 

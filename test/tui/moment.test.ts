@@ -72,7 +72,7 @@ describe('after a decision', () => {
     const facts = factsOf(feed, {
       cluster: { ...cluster, upNodesCount: cluster.upNodesCount, chosenProposal: cluster.chosenProposal, nodes },
     });
-    expect(plain(headerRows(stateAt(120, 30), facts, 3))).toMatch(/decided \d+, and 77 by l4/);
+    expect(plain(headerRows(stateAt(120, 30), facts, 3))).toMatch(/\w+ decided \d+, but l4 decided 77/);
   });
 });
 

@@ -107,7 +107,7 @@ describe('the three checks', () => {
     expect(run.checks).toEqual([
       'same order: OK (1 line identical at l1 and l2)',
       'only proposed: OK (2 of 2 learned values were proposed)',
-      'all learned: open (l1 2, l2 1 of 3 values)',
+      'all learned: open (l1 has 2 of 3 values, l2 has 1)',
     ]);
     run.prints(l1, 1_002, 'x').ends();
     expect(run.checks.map((check) => /: (\w+)/.exec(check)?.[1])).toEqual(['OK', 'open', 'open']);
@@ -121,15 +121,15 @@ describe('the three checks', () => {
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
       'only proposed: OK (learners may print only proposed values; no output yet)',
-      'all learned: open (l1 0, l2 0 of 3 values)',
+      'all learned: open (l1 has 0 of 3 values, l2 has 0)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');
     expect(run.checks[0]).toBe('same order: OK (1 line identical at l1 and l2)');
-    expect(run.checks[2]).toBe('all learned: open (l1 3, l2 1 of 3 values)');
+    expect(run.checks[2]).toBe('all learned: open (l1 has 3 of 3 values, l2 has 1)');
     expect(run.prints(l2, 1, '9', '7').acknowledges(3).checks).toEqual([
       'same order: OK (3 lines identical at l1 and l2)',
       'only proposed: OK (3 of 3 learned values were proposed)',
-      'all learned: OK (l1 3, l2 3 of 3 values)',
+      'all learned: OK (l1 has 3 of 3 values, l2 has 3)',
     ]);
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
@@ -158,7 +158,7 @@ describe('the three checks', () => {
     const run = new Run().submits('7', '7').acknowledges(2).prints(l1, 0, '7', '7').prints(l2, 0, '7', '7');
     expect(learnedExpectationState(run.view, 1, 1000).text).toBe('1 of 3 values still to be submitted');
     run.submits('9');
-    expect(run.ends().checks[2]).toBe('all learned: Failed (l1 2, l2 2 of 3 values, "9" is missing)');
+    expect(run.ends().checks[2]).toBe('all learned: Failed (l1 has 2 of 3 values, l2 has 2, "9" is missing)');
   });
 
   test('a restarted learner is counted from zero, and a killed learner is not counted', () => {
@@ -168,9 +168,9 @@ describe('the three checks', () => {
       .prints(l1, 0, '7', '7', '9')
       .prints(l2, 0, '7', '7', '9');
     run.process(l2, killed);
-    expect(run.checks[2]).toBe('all learned: OK (l1 3 of 3 values)');
+    expect(run.checks[2]).toBe('all learned: OK (l1 has 3 of 3 values)');
     run.process(l2, { type: 'spawned', pid: 2 }).boots(l2);
-    expect(run.checks[2]).toBe('all learned: open (l1 3, l2 0 of 3 values)');
+    expect(run.checks[2]).toBe('all learned: open (l1 has 3 of 3 values, l2 has 0)');
   });
 
   test('only the unacknowledged values of a killed client may be lost', () => {

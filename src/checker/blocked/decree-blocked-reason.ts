@@ -106,7 +106,7 @@ export class DecreeBlockedReason {
    * client has a value, or proposers pre-empt each other.
    */
   #electionSentence(view: ClusterView): string | null {
-    if (view.leader === null) return `${obstacleWords.noLeader}: the nodes are still electing one`;
+    if (view.leader === null) return obstacleWords.noWinner;
     if (!this.isChosen && view.chosenProposal === null && !this.#hasValue(view)) return noValueSentence(view);
     const isOver = view.lastRecordAtMs - this.preemptedAtMs > duelEndsAfterMs * paces[view.pace].timeScale;
     if (this.preemptions < duelPreemptionsMin || isOver) return null;

@@ -6,9 +6,10 @@ import { getOrAdd } from '../../paxos/update.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 
-/** Parts of the sentences about three obstacles that the dashboard shows in a special way. */
+/** Parts of the sentences about the obstacles that the dashboard shows in a special way. */
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
+  noWinner: 'the ring election has no winner yet',
   noValue: 'no client has a value',
   noQuorum: 'a quorum needs',
 } as const;

@@ -82,9 +82,9 @@ const paxosMark =
       case 'preempted':
         return { type: 'preempted', text: `pre-empted by ${ballotText(effect.by)}` };
       case 'elected':
-        return { type: 'lead', text: 'leads' };
+        return { type: 'lead', text: 'wins the election' };
       case 'adopted':
-        return { type: 'lead', text: `leads at ${ballotText(effect.ballot)}` };
+        return { type: 'lead', text: `leads with ballot ${ballotText(effect.ballot)}` };
       case 'chosen':
         return { type: 'decide', text: `chosen ${effect.proposal.value}` };
       case 'decide': {

@@ -451,12 +451,11 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));
   }
-  const held = latest.size === 0 ? 'no data on disk' : [...latest.values()].join(', ');
+  const held = latest.size === 0 ? 'no data' : [...latest.values()].join(', ');
   const life = isDown(nodes, node) ? ' (down)' : '';
-  return (
-    `${cluster.label(node)}${life} holds ` +
-    `${held}${hasMemberDisk(cluster, node) ? '' : ' (it has lost its original disk)'}`
-  );
+  const holds = `${cluster.label(node)}${life} holds ${held}`;
+  if (!hasMemberDisk(cluster, node)) return `${holds} (it has lost its original disk)`;
+  return latest.size === 0 ? `${holds} on disk` : holds;
 }
 
 function hasMemberDisk({ world: { nodes }, preset, trace }: ScenarioCluster, node: NodeId): boolean {

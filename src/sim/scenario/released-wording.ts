@@ -8,7 +8,12 @@ import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { datagramRefusalWords } from '../../views/words/message-words.js';
 import { plainIgnoredReason, plainResult } from '../../views/words/recorded-words.js';
-import { withCurrentConfigurationWords, withCurrentNames, withNodeNumbers } from './selection.js';
+import {
+  withCurrentConfigurationWords,
+  withCurrentNames,
+  withCurrentPromiseWords,
+  withNodeNumbers,
+} from './selection.js';
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
@@ -24,6 +29,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['has a disk that lies', 'has a lying disk'],
   [' holds nothing', ' holds no data on disk'],
   [', not the disk of its seat', ' (it has lost its original disk)'],
+  [' holds no data on disk (it has lost', ' holds no data (it has lost'],
   ['not the disk of that seat', datagramRefusalWords({ reason: 'not the disk of that seat' })],
   [/unknown sender$/, datagramRefusalWords({ reason: 'unknown sender' })],
   ['not for this disk', datagramRefusalWords({ reason: 'not for this disk' })],
@@ -71,10 +77,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   // Verdicts and obstacles:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
   ['nobody leads yet: ', 'there is no leader yet: '],
-  [
-    'nobody leads yet, and START was not heard: the ring election goes on',
-    'there is no leader yet: the nodes are still electing one',
-  ],
+  ['nobody leads yet, and START was not heard: the ring election goes on', 'the ring election has no winner yet'],
   ['nobody knows the members of the log yet', 'no replica knows yet which replicas belong to the cluster'],
   [
     'the log was founded by others than it should',
@@ -99,7 +102,10 @@ const newQuotePatterns: readonly RegExp[] = [
 
 /** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
-  const named = withNodeNumbers(withCurrentNames(withCurrentConfigurationWords(line), protocol), nodesByName);
+  const named = withNodeNumbers(
+    withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(line), protocol)),
+    nodesByName,
+  );
   const reworded = replacedTexts.reduce((before, [released, current]) => before.replace(released, current), named);
   const text = newQuotePatterns
     .reduce((before, pattern) => before.replace(pattern, '$1$2 $3'), reworded)

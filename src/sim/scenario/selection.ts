@@ -139,12 +139,19 @@ function matchesDatagram(
   );
 }
 
+/** Replaces the older text of a promise for slots: "promise 2.r0 from 0 on: had nothing". */
+export const withCurrentPromiseWords = (text: string): string =>
+  text
+    .replace(/(?<=promise \S+ from )\d+ on[^:]*: had\b/, '$& accepted')
+    .replace(/(?<=promise \S+ from )\d/, 'slot $&');
+
 /** Replaces the older name of a message by the current one: "p2a 1.r0" becomes "accept 1.r0". */
 export function withCurrentMessageName(words: string, protocol: PaxosProtocol): string {
   const [name = ''] = words.split(' ', 1);
   const type = parseMessageType(name, protocol);
   if (type === null) return words;
   const rest = words.slice(name.length);
+  if (type === 'slot-promise') return withCurrentPromiseWords(messageName(type) + rest);
   return messageName(type) + (typesWithConfiguration.has(type) ? withCurrentConfigurationWords(rest) : rest);
 }
 

@@ -236,7 +236,8 @@ function fitWholeClauses(text: string, width: number): string {
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
   // The verdict may lag behind the node table, so the election is over only when both show a leader.
-  const hasLeader = cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader');
+  const hasLeader =
+    cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
   return nodesOf(facts).every(
     ({ processState, lossRatio, mustAbstain }) =>
@@ -281,8 +282,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
     return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
   }
-  // Nobody can propose a value during a lecture, so the advice to propose one is left out.
-  const isUselessAdvice = state.guide?.isLecture === true && isObstacle(verdict.stuck, 'noValue');
+  // Nobody can propose a value in a guided recording, so the advice to propose one is left out.
+  const isUselessAdvice = state.guide !== null && isObstacle(verdict.stuck, 'noValue');
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }

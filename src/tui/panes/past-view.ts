@@ -182,7 +182,7 @@ function momentText(
     presence: new Map(),
   };
   const turn = turns.turningPoints.findLast((each) => each.event === event)?.change;
-  const isTurned = turn !== undefined && turn.type !== 'presence' && decisionUnitOf(configuration) === 'slot';
+  const isTurned = turn?.type === 'chosen' && decisionUnitOf(configuration) === 'slot';
   return [
     rowSentence({ ...row, messages: sent }, diagramNames),
     ...(isTurned ? [turningPointWords(turn, diagramNames)] : []),

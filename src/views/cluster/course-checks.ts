@@ -97,10 +97,9 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
   const { submittedCount, orderedLineCount } = learned;
   const behind = liveLearners(view).map((node) => ({ ...node, count: learned.linesLearnedBy(node.node) }));
   const isWhole = notLearnedReason(view) === null;
-  const counts = behind.map(({ label, count }) => `${label} ${count}`).join(', ');
-  const text =
-    `${counts === '' ? orderedLineCount : counts} of ` +
-    `${formatQuantity(submittedCount + learned.unsubmittedCount, 'value')}`;
+  const ofAll = ` of ${formatQuantity(submittedCount + learned.unsubmittedCount, 'value')}`;
+  const counts = behind.map(({ label, count }, index) => `${label} has ${count}${index === 0 ? ofAll : ''}`);
+  const text = counts.length === 0 ? `${orderedLineCount}${ofAll}` : counts.join(', ');
   if (isWhole) return { name, state: 'OK', text };
   if (view.endReason === null || learned.isHistoryPartial) return { name, state: 'open', text };
   const { firstValue } = learned.unlearnedValues;

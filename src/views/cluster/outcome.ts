@@ -41,11 +41,15 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     return [{ text, tone: 'accent' }];
   }
   if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
-  const rival = [...cluster.nodes.values()].find(
+  const nodes = [...cluster.nodes.values()];
+  const rival = nodes.find(
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    const text = `decided ${chosenProposal.value}, and ${rival.decidedProposal?.value} by ${rival.label}`;
+    // The node that decided the first value may have forgotten it in a restart.
+    const first =
+      nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
+    const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
     return [{ text, tone: 'bad' }];
   }
   const { decidedCount, totalCount } = countDecidedNodes(cluster);

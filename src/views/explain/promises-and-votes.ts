@@ -82,7 +82,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const noun = promisedBy.length === 1 ? 'promise' : 'promises';
-  const quorum = `${self} has a quorum: the ${noun} of ${nodeNames(step, promisedBy)}.`;
+  const isOwn = promisedBy.length === 1 && promisedBy[0] === record.node;
+  const promises = isOwn ? `${self}'s own promise is enough` : `the ${noun} of ${nodeNames(step, promisedBy)}`;
+  const quorum = `${self} has a quorum: ${promises}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
   if (highest === null) {

@@ -112,7 +112,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
           ? `nothing from slot ${from} on`
           : `values in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
       const leader = nodeOfMemberId(message.ballot.node);
-      const what = leader === node ? `its own ${ballot}` : `${ballot} to ${label(leader)}`;
+      const what = leader === node ? `its own ballot ${ballot}` : `${ballot} to ${label(leader)}`;
       return once('promises', ballot, `promises ${what}; had accepted ${accepted}`);
     }
     case 'slot-rejected': {
@@ -210,9 +210,8 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     );
   }
   if (holes.length > 0) {
-    const reported = logTracker.lacksRule ? '' : 'no promise reported a value, and ';
-    const why = `${reported}a gap would block later slots`;
-    sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}: ${why}`));
+    const whySafe = logTracker.lacksRule ? '' : '; no acceptor in its quorum had accepted a value there';
+    sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
     const why = logTracker.lacksRule ? '' : ', because the membership change takes effect only in a later slot';

@@ -170,8 +170,8 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
       const { part, parts, pvalues, from, compactedBelow } = message;
       const forgotten = compactedBelow > from ? `, forgot below ${compactedBelow}` : '';
       const cut = parts === 1 ? '' : `, part ${part + 1} of ${parts}`;
-      const reported = pvalues.length === 0 ? 'had nothing' : `had ${formatSlots(pvalues.map(({ slot }) => slot))}`;
-      return `from ${from} on${forgotten}: ${reported}${cut}`;
+      const reported = pvalues.length === 0 ? 'nothing' : formatSlots(pvalues.map(({ slot }) => slot));
+      return `from slot ${from} on${forgotten}: had accepted ${reported}${cut}`;
     }
     case 'slot-accept': {
       const { first, values } = message;

@@ -76,7 +76,7 @@ describe('why nothing is decided', () => {
   });
 
   test('no leader is elected yet', () => {
-    expect(stuck(up())).toBe('there is no leader yet: the nodes are still electing one');
+    expect(stuck(up())).toBe('the ring election has no winner yet');
   });
 
   test('no client has a value', () => {

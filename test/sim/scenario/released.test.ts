@@ -3,6 +3,7 @@
  * today's "1.p0" or "1.r0". Sentences are compared by the nodes and numbers that they mention, so rewording does not
  * break a user's scenario.
  */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
@@ -140,4 +141,11 @@ test('the configuration of a broadcast may be called a table', () => {
     'deliver a1->l1 present hears no leader, table 0 of a1#4 a2 in force',
   );
   expect(found).toEqual([]);
+});
+
+test('a promise for slots may be selected and quoted in its released wording', () => {
+  const file = readFileSync('scenarios/log/a-promise-in-parts-counts-when-it-is-complete.txt', 'utf8');
+  const released = file.replace(/from slot (\d+) on: had accepted/g, 'from $1 on: had');
+  expect(released).not.toBe(file);
+  expect(differences(...released.split('\n'))).toEqual([]);
 });
