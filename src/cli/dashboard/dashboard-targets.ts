@@ -117,7 +117,7 @@ export function createTargetOpener(
         case 'lecture':
           return (await import('../scenarios/open-playground.js')).openLecture(to.file, to.step, installation);
         case 'exhibit':
-          return (await import('../scenarios/broken-version.js')).openBrokenVersion(to.name, installation);
+          return (await import('../scenarios/open-playground.js')).openBrokenVersion(to.name, installation);
         case 'recording': {
           const opened = await openRecording(to.file);
           return opened.ok ? { ok: true, session: opened.session, onViolation: () => {} } : opened;

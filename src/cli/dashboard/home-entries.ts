@@ -129,7 +129,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     ...challengeTitles.map(({ name, title }) => ({
       section: 'Play by hand' as const,
       group: '',
-      name: '',
+      name,
       title,
       teaches: ['A challenge with three friends and no hints.', 'Press ctrl-s to save your solution.'],
       target: { type: 'step', name } as const,

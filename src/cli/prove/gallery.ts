@@ -1,7 +1,6 @@
 /** paxos-tui gallery [NAME]: lists the broken versions of Paxos, or shows how one of them violates safety. */
 import { DecisionCertifier } from '../../checker/certificate/certificate.js';
 import { createJudge } from '../../checker/judge.js';
-import { recordedSession } from '../../recording/session.js';
 import { firstDecree } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { type BrokenVersion, brokenVersionOf, allBrokenVersions } from '../../sim/gallery/broken-versions.js';
@@ -39,12 +38,12 @@ export async function showBrokenVersion(
 ): Promise<number> {
   const name = findBug(text);
   if (name === undefined) return exitWithUsageError(unknownBugText(text));
+  if (!isHeadless(options)) {
+    const { showTarget } = await import('../dashboard/dashboard.js');
+    return showTarget({ type: 'exhibit', name }, options, installation);
+  }
   const brokenVersion = brokenVersionOf(name);
   const { text: scenario, trace } = await replayBrokenVersion(name, installation);
-  if (!isHeadless(options)) {
-    const { showSession } = await import('../dashboard/dashboard.js');
-    return showSession(recordedSession(trace), options, installation);
-  }
   const answer = explainDecision(trace);
   if (options.json === true)
     process.stdout.write(`${JSON.stringify({ ...brokenVersionJson(brokenVersion), scenario, ...answer })}\n`);

@@ -1,6 +1,6 @@
 /**
- * Opens scenarios, questions and lectures in the dashboard: as a playground, where the user delivers each message, or
- * as a recording with a step-by-step explanation (a guide).
+ * Opens scenarios, questions, broken versions and lectures in the dashboard: as a playground, where the user delivers
+ * each message, or as a recording with a step-by-step explanation (a guide).
  */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -24,6 +24,8 @@ import { createEventLog } from '../../views/sentences/event-log.js';
 import { hasEffect } from '../../views/trace/step.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
+import { findBug, unknownBugText } from '../basics/quirk-words.js';
+import { replayBrokenVersion } from './broken-version.js';
 import { locateScenario } from './shipped-scenarios.js';
 import { readLecture } from './lecture.js';
 import { createFreePlayScript, isPlayable, loadScenarioScript, readQuestions } from './play-source.js';
@@ -175,6 +177,21 @@ export async function openQuestion(
   });
 }
 
+/** Opens the failing run of a broken version at its beginning. The first step of the guide describes the bug. */
+export async function openBrokenVersion(text: string, installation: Installation): Promise<OpenTargetResult> {
+  const name = findBug(text);
+  if (name === undefined) return { ok: false, reason: unknownBugText(text) };
+  const { script, trace } = await replayBrokenVersion(name, installation);
+  const keys = 'Press Space to step forward, Backspace to go back, and E to jump to the end of the run.';
+  const firstEvent = script.steps[0]?.eventCount ?? 1;
+  const steps = [
+    { text: `${brokenVersionOf(name).sentence} ${keys}`, event: firstEvent },
+    ...guideSteps(script, trace),
+    { text: 'This is the end of the run. Press v to see which properties are violated, and why.', event: null },
+  ];
+  return openRecords(trace, { title: 'Broken Paxos', steps, index: 0, isLecture: false, firstEvent });
+}
+
 /**
  * Opens a lecture at step `index`, counted from 0. If the user goes to a step in another run of the lecture, that run
  * is opened.
@@ -227,10 +244,11 @@ const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>
   withState(playground, (state) => ({
     ...hideEarlyVerdict(state),
     hiddenBug,
-    playedCommands: state.playedCommands.map((page) => ({
+    playedCommands: state.playedCommands.map((page, index) => ({
       ...page,
       command: page.command.replace(/ quirk=\S+/, ''),
-      explanation: page.scenarioOutput,
+      // The first command only starts the cluster, which its heading already says.
+      explanation: index === 0 ? [] : page.scenarioOutput,
     })),
   }));
 

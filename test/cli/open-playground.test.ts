@@ -1,0 +1,40 @@
+/** Opening broken versions and the playgrounds of the tour, and finding a challenge on the home screen. */
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { installationAt } from '../../src/cli/basics/installation.js';
+import { builtInEntries } from '../../src/cli/dashboard/home-entries.js';
+import { createTourPlayground, openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
+import { brokenVersionOf } from '../../src/sim/gallery/broken-versions.js';
+import { createHome, shownEntries } from '../../src/tui/state/menu.js';
+
+const installation = installationAt(pathToFileURL(path.join(import.meta.dirname, '../../src/main.tsx')).href);
+
+test.each(['forgets-promise', 'applies-over-holes'] as const)(
+  '%s opens at its start, and names the bug',
+  async (bug) => {
+    const opened = await openBrokenVersion(bug, installation);
+    if (!opened.ok || !('session' in opened) || opened.guide === undefined) expect.fail('expected a guided run');
+    await opened.session.close();
+    const { steps, index, firstEvent } = opened.guide;
+    expect(steps[index]?.event).toBe(firstEvent);
+    expect(steps[index]?.text).toContain(`${brokenVersionOf(bug).sentence} Press Space`);
+    expect(steps.at(-1)?.event).toBeNull();
+  },
+);
+
+test('a challenge with a hidden bug does not begin with the output of the cluster command', () => {
+  const { playedCommands } = createTourPlayground(['cluster friends=Amy,Ben,Cal'], 'forgets-promise').state();
+  expect(playedCommands.map(({ explanation }) => explanation)).toEqual([[]]);
+});
+
+test('a proposer whose own promise is a quorum is told so', () => {
+  const commands = ['cluster friends=Amy,Ben quorum=1', 'propose Amy value=x', 'deliver Amy->Amy', 'deliver Amy->Amy'];
+  const { playedCommands } = createTourPlayground(commands, null).state();
+  expect(playedCommands.flatMap(({ explanation }) => explanation).join(' ')).toContain("Amy's own promise is enough");
+});
+
+test('the home screen finds a challenge by its name', () => {
+  const [first] = shownEntries({ ...createHome(builtInEntries([])), filter: 'endless-duel' });
+  expect(first?.target).toEqual({ type: 'step', name: 'endless-duel' });
+});
